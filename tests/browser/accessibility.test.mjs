@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 
 import { ANNOUNCE_MS } from '../../frontend/static/limits.js';
 import { faultsOn } from './axe.mjs';
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectAttribute, expectCount, expectEqual, expectText } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
 
@@ -88,7 +88,7 @@ scenario('a user can bid with the keyboard alone',
       assert.fail(`no way to “${words}” by Tab`);
     };
     await keyboard.press('Tab');
-    assert.equal(await focused(), 'Skip to content');
+    await expectEqual(focused, 'Skip to content');
     await tabTo('Your name: not entered yet');
     await keyboard.press('Enter');
     await expectCount(dashboard.dialog, 1); // its module is fetched when it is first asked for
@@ -96,14 +96,14 @@ scenario('a user can bid with the keyboard alone',
     await keyboard.press('Enter');
     await expectCount(dashboard.dialog, 0);
     // The focus returns to the button.
-    assert.equal(await focused(), 'Your name: keys');
+    await expectEqual(focused, 'Your name: keys');
     await tabTo('By keyboard');
     await keyboard.press('Enter');
     await expectCount(dashboard.sale, 1);
-    assert.equal(await focused(), 'By keyboard');
+    await expectEqual(focused, 'By keyboard');
     await tabTo('Other amount');
     await keyboard.press('Enter');
-    assert.equal(await focused(), 'Amount');
+    await expectEqual(focused, 'Amount');
     await keyboard.type('7.5');
     await keyboard.press('Enter');
     await expectText(dashboard.leader, 'by keys · 1 bid');
@@ -117,7 +117,7 @@ scenario('the skip link moves the focus into the open view', async (dashboard) =
   await dashboard.page.locator('#skip').focus();
   await dashboard.page.keyboard.press('Enter');
   await dashboard.page.keyboard.press('Tab');
-  assert.equal(await dashboard.page.evaluate(() => document.activeElement.textContent),
+  await expectEqual(() => dashboard.page.evaluate(() => document.activeElement.textContent),
     'One lot');
   assert.match(dashboard.page.url(), /#\/sell$/);
 });
@@ -128,7 +128,7 @@ scenario('arrow keys change the filter', async (dashboard, gavel) => {
   }
   await dashboard.page.getByRole('radio', { name: 'All' }).focus();
   await dashboard.page.keyboard.press('ArrowRight');
-  assert.match(dashboard.page.url(), /category=(Globes|Maps)/);
+  await eventually(() => assert.match(dashboard.page.url(), /category=(Globes|Maps)/));
 });
 
 scenario('screen readers hear prices of the user’s auctions, and one sentence for many changes',
@@ -153,7 +153,7 @@ scenario('screen readers hear prices of the user’s auctions, and one sentence 
     const said = await dashboard.page.evaluate(() => window.said);
     assert.ok(said.length <= 2 + (Date.now() - begin) / ANNOUNCE_MS, said.join(' | '));
     assert.ok(said.every((words) => words.startsWith('Spoken: ')), said.join(' | '));
-    assert.equal(await dashboard.page.locator('#announcer').getAttribute('role'), 'status');
+    await expectAttribute(dashboard.page.locator('#announcer'), 'role', 'status');
   });
 
 // It has its own server, because a lot of an earlier scenario moves the cards when it ends.

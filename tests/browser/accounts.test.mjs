@@ -8,7 +8,9 @@ import { createRequire } from 'node:module';
 import { takeOver } from '../../frontend/static/state/device_state.js';
 import { Account } from './account.mjs';
 import { faultsOn } from './axe.mjs';
-import { eventually, expectCount, expectText } from './expect.mjs';
+import {
+  eventually, expectAttribute, expectCount, expectEqual, expectText, expectValue,
+} from './expect.mjs';
 import { noteFigure } from './figures.mjs';
 import { GavelProcess } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
@@ -206,7 +208,7 @@ scenario('strangers see numbers and a way to sign in, accounts see names', async
   await dashboard.go(`#/auctions/${id}`);
   await expectText(dashboard.leader, `by #${ann.number} · 1 bid`);
   await expectCount(dashboard.bidButtons, 0);
-  assert.deepEqual(await sections(dashboard), ['auctions', 'history']);
+  await expectEqual(() => sections(dashboard), ['auctions', 'history']);
   assert.deepEqual(await faultsOn(dashboard.page), []);
   await dashboard.sale.getByRole('link', { name: 'Sign in to bid' }).click();
   await expectText(dashboard.page.getByRole('main'), /Scan the code on your sign-in slip\./);
@@ -239,7 +241,7 @@ scenario('a refused bid has a reason beside its field', async (dashboard) => {
   await dashboard.go(`#/auctions/${id}`);
   await dashboard.typeBid('100.5');
   await expectText(dashboard.bidStatus, 'This is above your limit: $100.00 is left.');
-  assert.equal(await dashboard.sale.getByLabel('Amount').getAttribute('aria-invalid'), 'true');
+  await expectAttribute(dashboard.sale.getByLabel('Amount'), 'aria-invalid', 'true');
   await dashboard.typeBid('60');
   await expectText(dashboard.standing, 'You lead at $60.');
   await expectText(account(dashboard), /\$40\.00 left$/);
@@ -302,8 +304,8 @@ scenario('a token is shown once, and works until it is revoked', async (dashboar
   };
   await dashboard.go('#/account');
   await button(page, 'New token').click();
+  await expectText(page.locator('.new-token code'), /^gavel_/);
   const token = await page.locator('.new-token code').innerText();
-  assert.match(token, /^gavel_/);
   assert.equal(await owner(token), 'Ann');
   await dashboard.page.reload();
   const revoke = page.getByRole('button', { name: /^Revoke/ });
@@ -320,7 +322,7 @@ scenario('sellers sell and close their own auctions, and cannot bid on them',
   async (dashboard) => {
     const others = await operator.createAuction({ name: 'Of another', starting_bid: 5 });
     const number = await joinAs(dashboard, 'seller', 'Sue');
-    assert.deepEqual(await sections(dashboard), ['auctions', 'mine', 'sell', 'history']);
+    await expectEqual(() => sections(dashboard), ['auctions', 'mine', 'sell', 'history']);
     await dashboard.go('#/sell');
     await expectCount(dashboard.createForm, 1);
     await expectCount(dashboard.bulkForm.filter({ visible: true }), 0);
@@ -355,7 +357,7 @@ scenario('each role can open only its own pages', async (dashboard) => {
     }
   };
   await joinAs(dashboard, 'bidder', 'Ann');
-  assert.deepEqual(await sections(dashboard), ['auctions', 'mine', 'history']);
+  await expectEqual(() => sections(dashboard), ['auctions', 'mine', 'history']);
   await refused('sell', 'operators', 'operators/people', 'operators/cards', 'operators/poster',
     'operators/audit');
   await withAnother(dashboard, async (other) => {
@@ -398,7 +400,7 @@ scenario('operators enter and retract bids for guests', async (dashboard) => {
 
   await button(sale, 'Retract bids').click();
   await expectText(dashboard.dialog, /Everybody sees it\./);
-  assert.equal(await dashboard.dialog.getByLabel('Bidder').inputValue(), `#${ben.number}`);
+  await expectValue(dashboard.dialog.getByLabel('Bidder'), `#${ben.number}`);
   await button(dashboard.dialog, 'Retract bids').click();
   await expectText(dashboard.price, '$60.00');
   await expectText(dashboard.bids.first(),
@@ -487,10 +489,10 @@ scenario('cards are printed alone, ten on a page, and their codes lead to the li
     const link = await cards.first().locator('.guest-card-link').innerText();
 
     await page.emulateMedia({ media: 'print' });
-    assert.equal(await page.locator('header, nav, form').filter({ visible: true }).count(), 0);
+    await expectCount(page.locator('header, nav, form').filter({ visible: true }), 0);
     const pages = (await page.pdf({ format: 'A4' })).toString('latin1').match(/\/Type \/Page\b/g);
     assert.equal(pages.length, 2);
-    assert.equal(await scan(dashboard, cards.first().getByRole('img')), link);
+    await expectEqual(() => scan(dashboard, cards.first().getByRole('img')), link);
     await page.emulateMedia({ media: 'screen' });
     await withAnother(dashboard, (other) => join(other, link, 'Ann'));
   }, { media: { colorScheme: 'dark' } });
@@ -517,7 +519,7 @@ scenario('a poster lets many guests join, until it is revoked', async (dashboard
   await page.emulateMedia({ media: 'print' });
   const pages = (await page.pdf({ format: 'A4' })).toString('latin1').match(/\/Type \/Page\b/g);
   assert.equal(pages.length, 1);
-  assert.equal(await scan(dashboard, poster.getByRole('img')), link);
+  await expectEqual(() => scan(dashboard, poster.getByRole('img')), link);
   await page.emulateMedia({ media: 'screen' });
 
   for (const name of ['Ann', 'Ben']) {

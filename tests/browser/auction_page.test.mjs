@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import './texts.mjs';
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectAttribute, expectCount, expectEqual, expectText } from './expect.mjs';
 import {
   happened, leanAuction, replayed, scenarios, streamEvent,
 } from './scenarios.mjs';
@@ -30,8 +30,9 @@ scenario('a shared address opens the lot with its price, description and bids',
     await expectText(dashboard.page.locator('.lot-description'), 'With a past.');
     await expectText(dashboard.bids,
       /^ann[\s\S]*\$15\.00\s+bo[\s\S]*\$12\.50\s+ann[\s\S]*\$11\.00$/);
-    assert.match(await dashboard.page.title(), /^Shared lamp – Gavel$/);
-    assert.equal(dashboard.page.url(), `${gavel.dashboardUrl}lots/${id}`);
+    await eventually(async () => assert.match(
+      await dashboard.page.title(), /^Shared lamp – Gavel$/));
+    await expectEqual(() => dashboard.page.url(), `${gavel.dashboardUrl}lots/${id}`);
   });
 
 scenario('a lot that a guest opens shows its public address, and no step loads the page again',
@@ -89,8 +90,8 @@ scenario('the arrow keys and the pointer select a bid in the chart', async (dash
   await says(/^Start: \$10\.00$/);
   await dashboard.page.keyboard.press('End');
   await says(/^Bid 3 of 3: /);
-  assert.equal(await reader.getAttribute('aria-valuenow'), '3');
-  assert.equal(await reader.getAttribute('aria-valuemax'), '3');
+  await expectAttribute(reader, 'aria-valuenow', '3');
+  await expectAttribute(reader, 'aria-valuemax', '3');
 
   const box = await dashboard.page.locator('.chart-line').boundingBox();
   const readout = dashboard.page.locator('.chart-readout');
@@ -112,7 +113,7 @@ scenario('the list of bids is complete, and only its visible part is on the page
     const box = dashboard.page.locator('.rows-box');
     await box.evaluate((found) => { found.scrollTop = found.scrollHeight; });
     await expectText(dashboard.bids.last(), /^b1\s[\s\S]*\$2\.00$/);
-    assert.equal(await dashboard.bids.last().getAttribute('aria-posinset'), '900');
+    await expectAttribute(dashboard.bids.last(), 'aria-posinset', '900');
     await gavel.placeBid(id, 'late', 5_000);
     await expectText(dashboard.page.getByRole('heading', { name: '901 bids' }), '901 bids');
     await box.evaluate((found) => { found.scrollTop = 0; });

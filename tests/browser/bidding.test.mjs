@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectAttribute, expectCount, expectText, expectValue } from './expect.mjs';
 import { scenarios } from './scenarios.mjs';
 
 const { scenario } = scenarios();
@@ -178,7 +178,7 @@ scenario('the form shows how it reads an amount, and does not send invalid text'
     await expectCount(dashboard.sale.getByRole('button', { name: 'Bid $1,250.50' }), 1);
     await dashboard.typeBid('plenty');
     await expectText(dashboard.bidStatus, 'Write the amount in digits, like 1250.50.');
-    assert.equal(await field.getAttribute('aria-invalid'), 'true');
+    await expectAttribute(field, 'aria-invalid', 'true');
     assert.deepEqual(await bidsOf(gavel, id), []);
   });
 
@@ -268,7 +268,7 @@ scenario('updates do not change what the user types', async (dashboard, gavel) =
   await expectText(dashboard.leader, 'by fast · 1 bid');
   await expectText(dashboard.sale.locator('.form-hint'), 'Bid more than $50.');
   await dashboard.page.keyboard.type('9');
-  assert.equal(await field.inputValue(), '99');
+  await expectValue(field, '99');
 });
 
 scenario('an outbid bidder sees a notice on other pages than the lot’s until they lead again',

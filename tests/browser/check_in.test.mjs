@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { openCardRoom } from './card_room.mjs';
-import { eventually, expectCount } from './expect.mjs';
+import { eventually, expectCount, expectValue } from './expect.mjs';
 import { scenarios } from './scenarios.mjs';
 
 const { browser } = scenarios({ launch: () => ({ dispose() {} }) });
@@ -31,7 +31,7 @@ test('the guest list', async (t) => {
   await t.test('a check-in asks for the limit if the sale has none', async () => {
     await checkIn('Ann');
     await desk.shows('dialog', 'cannot bid yet');
-    assert.equal(await desk.dialog.getByLabel('Limit').inputValue(), '500'); // as with a card
+    await expectValue(desk.dialog.getByLabel('Limit'), '500'); // as with a card
     await desk.inspect('check-in');
     await desk.fill({ limit: '300' });
     await desk.confirm('Check in');

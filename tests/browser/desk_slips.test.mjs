@@ -5,7 +5,7 @@ import { after, before, test } from 'node:test';
 
 import { chooseMethod, chooseOnLine, openBill, PAY, STATUS, typeAmount } from './checkout_page.mjs';
 import { launchBrowser } from './dashboard_page.mjs';
-import { eventually, expectCount, SLOWNESS } from './expect.mjs';
+import { eventually, expectCount, expectEqual, SLOWNESS } from './expect.mjs';
 import { startFakeStripe } from './fake_stripe.mjs';
 import { GalaRoom } from './gala_room.mjs';
 
@@ -192,7 +192,7 @@ scenario('a commercial sale offers no donation', async (room, { checkout }) => {
   await room.api('POST', 'close', {});
   const desk = await atCheckout(room);
   await desk.handOver('71', 'Ann', 100);
-  assert.deepEqual(await desk.dialog.getByRole('button').allInnerTexts(),
+  await expectEqual(() => desk.dialog.getByRole('button').allInnerTexts(),
     ['Cancel', checkout.secondBill]);
 });
 

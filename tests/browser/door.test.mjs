@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 
-import { eventually, expectCount } from './expect.mjs';
+import { eventually, expectCount, expectValue } from './expect.mjs';
 import { GalaRoom } from './gala_room.mjs';
 import { layoutFaultsOn, setTextSize } from './layout.mjs';
 import { scenarios } from './scenarios.mjs';
@@ -63,7 +63,7 @@ test('the door', async (t) => {
     await says('Rita Shah and 7 others', 'Paddle 105', 'Limit: €500');
     await counts(8);
     assert.equal((await room.api('GET', 'guests?paddle=105')).guests[0].limit, 500);
-    assert.equal(await door.part('[name="search"]:focus').inputValue(), '');
+    await expectValue(door.part('[name="search"]:focus'), '');
   });
 
   await t.test('Enter takes no earlier result, no one of several and no half paddle', async () => {

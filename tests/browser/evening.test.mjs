@@ -7,7 +7,7 @@ import { after, test } from 'node:test';
 
 import { Account } from './account.mjs';
 import { DashboardPage, launchBrowser } from './dashboard_page.mjs';
-import { eventually, expectCount, expectText, SLOWNESS } from './expect.mjs';
+import { eventually, expectCount, expectEqual, expectText, SLOWNESS } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
 
 const GUESTS = Number(process.env.EVENING_GUESTS ?? 5);
@@ -120,7 +120,7 @@ test('a whole evening, from the first card to the printed settlement', {
   await desk.join('Desk');
   await desk.openPage('Collection');
   await desk.page.getByRole('button', { name: 'Print all' }).click();
-  assert.equal(await desk.page.evaluate(() => window.printed), true);
+  await expectEqual(() => desk.page.evaluate(() => window.printed), true);
 
   const sold = (await auctions()).filter(({ outcome }) => outcome === 'SOLD');
   const winners = new Set(sold.map(({ winner }) => winner));

@@ -9,7 +9,7 @@ import { DashboardPage } from './dashboard_page.mjs';
 import {
   countPages, inspect, inspectScreen, LAPTOP, PHONE, photograph,
 } from './event_room.mjs';
-import { eventually, expectCount, expectText, SLOWNESS } from './expect.mjs';
+import { eventually, expectAttribute, expectCount, expectText, SLOWNESS } from './expect.mjs';
 import { GalaRoom } from './gala_room.mjs';
 import { scenarios } from './scenarios.mjs';
 
@@ -106,14 +106,14 @@ test('a gala is announced, sells tickets in its preview, and runs to its thanks'
     const visitor = await stranger(step, url);
     await expectText(tabsOf(visitor), 'Event\nLots\nGive');
     await expectCount(visitor.cards, 4);
-    assert.deepEqual([visitor.page.url(), await visitor.page.title()],
-      [url, await crawler.page.title()]);
+    await eventually(async () => assert.deepEqual(
+      [visitor.page.url(), await visitor.page.title()], [url, await crawler.page.title()]));
     await expectCount(visitor.page.locator('.story:visible a'), 3);
-    assert.equal(await storyOf(visitor), await storyOf(crawler));
+    await eventually(async () => assert.equal(await storyOf(visitor), await storyOf(crawler)));
     await inspect(visitor, 'event');
     await visitor.page.getByRole('button', { name: 'Read more' }).click();
     await expectText(visitor.page.locator('.story:visible'), /office@school\.example!/);
-    assert.equal(await visitor.page.getByRole('link', { name: 'Mill Bakery' }).getAttribute('href'),
+    await expectAttribute(visitor.page.getByRole('link', { name: 'Mill Bakery' }), 'href',
       'https://www.bakery.example');
     await visitor.page.getByRole('link', { name: 'Privacy notice' }).click();
     await expectText(visitor.page.locator('.house-text:visible'), /^We keep your name/);

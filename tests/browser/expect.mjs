@@ -31,3 +31,31 @@ export function expectText(locator, text, withinMs = WITHIN_MS) {
 export function expectCount(locator, count, withinMs = WITHIN_MS) {
   return eventually(async () => assert.equal(await locator.count(), count), withinMs);
 }
+
+/**
+ * @param {import('playwright-core').Locator} field
+ * @param {string} value
+ * @param {string} [message]
+ */
+export function expectValue(field, value, message) {
+  return eventually(async () => assert.equal(await field.inputValue(), value, message));
+}
+
+/**
+ * @param {import('playwright-core').Locator} locator
+ * @param {string} name
+ * @param {string} value
+ */
+export function expectAttribute(locator, name, value) {
+  return eventually(async () => assert.equal(await locator.getAttribute(name), value));
+}
+
+/**
+ * For facts of the page that the other functions do not read, such as its address or the focus.
+ * @template T
+ * @param {() => T | Promise<T>} read
+ * @param {T} expected is compared deeply
+ */
+export function expectEqual(read, expected) {
+  return eventually(async () => assert.deepEqual(await read(), expected));
+}

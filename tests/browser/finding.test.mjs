@@ -3,7 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { eventually, expectCount, expectText } from './expect.mjs';
+import {
+  eventually, expectAttribute, expectCount, expectEqual, expectText, expectValue,
+} from './expect.mjs';
 import {
   leanAuction, manyAuctions, replayed, scenarios, streamEvent,
 } from './scenarios.mjs';
@@ -45,15 +47,15 @@ scenario('visitors choose a category, and see its number of lots', async (dashbo
   await expectCount(dashboard.cards, 1);
   await page.getByRole('radio', { name: 'Furniture 2' }).check({ force: true });
   await expectCount(dashboard.cards, 2);
-  assert.match(page.url(), /#\/auctions\?category=Furniture$/);
+  await eventually(() => assert.match(page.url(), /#\/auctions\?category=Furniture$/));
   await page.getByRole('radio', { name: 'All 4' }).check({ force: true });
   await expectCount(dashboard.cards, 4);
 }, { live: false, ...lotsOfCategories() });
 
 scenario('only hashes of pictures become addresses', async (dashboard) => {
   await expectCount(dashboard.cards, 4);
-  const sources = await dashboard.cards.first().locator('img').getAttribute('srcset');
-  assert.equal(sources, `api/images/${HASH} 480w, api/images/${HASH} 1600w`);
+  await expectAttribute(dashboard.cards.first().locator('img'), 'srcset',
+    `api/images/${HASH} 480w, api/images/${HASH} 1600w`);
 }, {
   live: false,
   beforeLoad: async (page) => {
@@ -111,12 +113,12 @@ for (const [device, viewport] of Object.entries({
         await eventually(async () => assert.deepEqual(await place(), before));
         await eventually(async () => assert.equal(
           await page.evaluate(() => document.activeElement.textContent), `${device} 20`));
-        assert.equal(await page.getByLabel('Search lots').inputValue(), device);
-        assert.equal(await page.getByLabel('Sort by').inputValue(), 'newest');
+        await expectValue(page.getByLabel('Search lots'), device);
+        await expectValue(page.getByLabel('Sort by'), 'newest');
       };
       await wanted.getByRole('link').click();
       await expectCount(dashboard.sale, 1);
-      assert.equal(await page.evaluate(() => scrollY), 0);
+      await expectEqual(() => page.evaluate(() => scrollY), 0);
       await page.goBack();
       await isRestored();
       await page.reload();
@@ -165,14 +167,14 @@ scenario('the address keeps search, filter and order', async (dashboard, gavel) 
   await dashboard.page.goto(address);
   await expectCount(dashboard.card('Kept & found #1'), 1);
   await expectCount(dashboard.cards, 1);
-  assert.equal(await dashboard.page.getByLabel('Search lots').inputValue(), 'kept &');
-  assert.equal(await dashboard.page.getByLabel('Sort by').inputValue(), 'price');
+  await expectValue(dashboard.page.getByLabel('Search lots'), 'kept &');
+  await expectValue(dashboard.page.getByLabel('Sort by'), 'price');
   // “Back” on an auction's page returns to the same list.
   await dashboard.card('Kept & found #1').getByRole('link').first().click();
   await expectCount(dashboard.sale, 1);
   await dashboard.page.goBack();
   await expectCount(dashboard.cards, 1);
-  assert.equal(dashboard.page.url(), address);
+  await expectEqual(() => dashboard.page.url(), address);
 });
 
 scenario('the list can be sorted by time left, price and bids', async (dashboard, gavel) => {
@@ -215,8 +217,8 @@ scenario('in a list of thousands only the cards near the visible area are on the
     await dashboard.scrollThrough(40);
     await expectCount(dashboard.card('Lot 1'), 1);
     assert.ok(await inPage() < 60);
-    assert.equal(await dashboard.card('Lot 1').getAttribute('aria-posinset'), '5000');
-    assert.equal(await dashboard.card('Lot 1').getAttribute('aria-setsize'), '5000');
+    await expectAttribute(dashboard.card('Lot 1'), 'aria-posinset', '5000');
+    await expectAttribute(dashboard.card('Lot 1'), 'aria-setsize', '5000');
     await dashboard.page.getByLabel('Search lots').fill('lot 4999');
     await expectCount(dashboard.cards, 1);
   }, { live: false, ...manyAuctions(5_000) });

@@ -5,7 +5,7 @@ import { after, before, test } from 'node:test';
 
 import { Account } from './account.mjs';
 import { launchBrowser } from './dashboard_page.mjs';
-import { eventually, expectCount, SLOWNESS } from './expect.mjs';
+import { eventually, expectCount, expectValue, SLOWNESS } from './expect.mjs';
 import { GalaRoom } from './gala_room.mjs';
 import { MailServer } from './mail_server.mjs';
 
@@ -228,7 +228,7 @@ scenario('the desk sees one bidder in two merged accounts', async (room) => {
   await expectCount(office.part('.copy-bidders li'), 1);
   await office.page.keyboard.press('Escape');
   await office.press('Award the lot');
-  assert.equal(await office.dialog.getByLabel('Price').inputValue(), '20.00');
+  await expectValue(office.dialog.getByLabel('Price'), '20.00');
 });
 
 scenario('the other bidders of a sold lot are sold or offered copies', async (room) => {

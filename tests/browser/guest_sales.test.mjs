@@ -10,7 +10,7 @@ import { readAuction } from '../../frontend/static/state/auction.js';
 import { inOrder } from '../../frontend/static/state/list_order.js';
 import { Account } from './account.mjs';
 import { faultsOn } from './axe.mjs';
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectAttribute, expectCount, expectText } from './expect.mjs';
 import { FROM_SOURCES, GavelProcess } from './gavel_process.mjs';
 import { leanAuction, replayed, scenarios, streamEvent } from './scenarios.mjs';
 
@@ -168,7 +168,7 @@ scenario('a guest whose bid is voided is not told that she was outbid', async (d
     { kind: 'void_bid', reason: 'typing_error', bidder: guest });
   await expectText(dashboard.price, '$20.00');
   await expectText(dashboard.standing, 'The house has voided your bid.');
-  assert.equal(await dashboard.standing.getAttribute('data-standing'), 'voided'); // not red
+  await expectAttribute(dashboard.standing, 'data-standing', 'voided'); // not red
   assert.doesNotMatch(await dashboard.page.locator('main').innerText(), /Your bid of \$150/);
   await expectText(dashboard.leader, /· 1 bid$/);
   await dashboard.go('#/mine');

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectCount, expectText, expectValue } from './expect.mjs';
 import { scenarios } from './scenarios.mjs';
 
 const { scenario } = scenarios();
@@ -70,7 +70,7 @@ scenario('the history can be filtered by auction and type, and the address keeps
     await expectText(dashboard.historyRows.first(), /yan bid \$7\.00$/);
     await dashboard.page.reload();
     await expectCount(dashboard.historyRows, 2);
-    assert.equal(await dashboard.page.getByLabel('Type').inputValue(), 'bid');
+    await expectValue(dashboard.page.getByLabel('Type'), 'bid');
     await dashboard.page.getByLabel('Type').selectOption('Ended');
     await expectText(dashboard.page.locator('.table-status'), 'Nothing found.');
     await dashboard.page.getByLabel('Lot', { exact: true }).fill('no such name');

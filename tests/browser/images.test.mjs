@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 
 import { fillCatalogue } from './catalogue.mjs';
-import { SLOWNESS, expectCount, expectText } from './expect.mjs';
+import { expectCount, expectEqual, expectText, SLOWNESS } from './expect.mjs';
 import { noteFigure } from './figures.mjs';
 import { scenarios } from './scenarios.mjs';
 
@@ -130,17 +130,17 @@ scenario('the seller puts pictures into order and removes them with the keyboard
     await expectCount(tiles(dashboard, 'done'), 3);
     const widths = () => tiles(dashboard).locator('canvas').evaluateAll(
       (all) => all.map(({ width }) => width));
-    assert.deepEqual(await widths(), [100, 200, 300]);
+    await expectEqual(widths, [100, 200, 300]);
     const { createForm: form, page } = dashboard;
     await form.getByRole('button', { name: 'Move picture 3 forward' }).focus();
     await page.keyboard.press('Enter');
     await page.keyboard.press('Enter'); // the focus stays on the picture
-    assert.deepEqual(await widths(), [300, 100, 200]);
+    await expectEqual(widths, [300, 100, 200]);
     await form.getByRole('button', { name: 'Remove picture 2' }).focus();
     await page.keyboard.press('Enter');
-    assert.deepEqual(await widths(), [300, 200]);
+    await expectEqual(widths, [300, 200]);
     await tiles(dashboard).nth(1).dragTo(tiles(dashboard).nth(0));
-    assert.deepEqual(await widths(), [200, 300]);
+    await expectEqual(widths, [200, 300]);
     await page.reload();
     await expectCount(tiles(dashboard, 'done'), 2);
     await dashboard.create({ name: 'In order', startingBid: '5' });

@@ -10,7 +10,7 @@ import { faultsOn } from './axe.mjs';
 import {
   chooseMethod, chooseOnLine, openBill, PAY, switchOff, typeAmount,
 } from './checkout_page.mjs';
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectAttribute, expectCount, expectText, expectValue } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
 
@@ -166,7 +166,7 @@ scenario('an operator enters the house’s details and the fees of a sale', asyn
   await operator.request('POST', `/api/sales/${sale.id}/open`, {});
   await bob.placeBid(lots.Lamp.id, 100);
   await dashboard.go(`#/operators/sales/${sale.id}/edit`);
-  assert.equal(await field(page, 'For the part of the price above').inputValue(), '1000.00');
+  await expectValue(field(page, 'For the part of the price above'), '1000.00');
   await field(page, 'Rate in %').fill('16');
   await press(page, 'Save');
   await expectText(main(dashboard), /After the first bid, the premium .* cannot rise\./);
@@ -213,7 +213,7 @@ scenario('a guest sees the cost before bidding, and then the invoice', async (da
   await press(page, 'Postal address');
   await page.keyboard.type('2 High Street\n<b>Valeton</b>');
   await finish(dashboard, 'Save');
-  assert.equal(await page.getByRole('link', { name: 'Pay €1,601.33 online' }).getAttribute('href'),
+  await expectAttribute(page.getByRole('link', { name: 'Pay €1,601.33 online' }), 'href',
     `https://pay.example/160133?for=${sale.id}-${ann.number}`);
   await expectCount(page.getByRole('img', { name: 'Code for your banking app' }), 1);
   await expectText(main(dashboard), /Tax of 20% on €244\.17\s+€48\.83\s+Total\s+€1,601\.33/);
@@ -261,7 +261,7 @@ scenario('of two clerks who take the same payment, one is refused', async (dashb
   await signIn(dashboard, 'clerk', '#/operators/checkout');
   await find(dashboard, '=bob');
   await press(page, 'Add a line');
-  assert.equal(await field(dialog, 'Kind').inputValue(), 'charge');
+  await expectValue(field(dialog, 'Kind'), 'charge');
   await field(dialog, 'Kind').selectOption('Discount');
   await field(dialog, 'Amount').fill('500');
   await press(dialog, 'Save');

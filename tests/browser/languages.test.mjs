@@ -261,8 +261,8 @@ scenario('a language that is added as files has no untranslated or cut text', as
   await page.getByRole('button', { name: inPseudoLanguage('Join') }).click();
   await expectCount(page.locator('#account:not([hidden])').filter({ hasText: 'Ida' }), 1);
   await expectCount(page.getByRole('button', { name: 'Κυπριακά', pressed: true }), 1);
-  assert.match(await page.locator('meta[name="description"]').getAttribute('content'),
-    /^See the lots/);
+  await eventually(async () => assert.match(
+    await page.locator('meta[name="description"]').getAttribute('content'), /^See the lots/));
   const { auctions } = await operator.request('GET', '/api/auctions');
   const categories = new Set(auctions.map(({ category }) => category)); // the house's own words
   const problems = [];

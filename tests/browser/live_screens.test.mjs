@@ -6,7 +6,7 @@ import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 
 import { faultsOn } from './axe.mjs';
-import { eventually, expectText } from './expect.mjs';
+import { eventually, expectAttribute, expectText } from './expect.mjs';
 import { openImport } from './import_page.mjs';
 import { chosenLanguages, testOnce } from './language_choice.mjs';
 import { LateProxy } from './late_proxy.mjs';
@@ -56,7 +56,7 @@ for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
       await screens.auctioneer.expect('news', /online/i);
     });
     await lookAtAll('bidding', 'ask', /1.300/);
-    assert.equal(await phone.page.getByRole('link', { name: /video/i }).getAttribute('href'), VIDEO);
+    await expectAttribute(phone.page.getByRole('link', { name: /video/i }), 'href', VIDEO);
     await phone.tap('1.300');
     await clerk.expect('reserve', /met|erreicht/);
     await clerk.type('\x1bs');

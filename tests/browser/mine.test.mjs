@@ -74,7 +74,8 @@ scenario('a house without accounts has the bill on the same page', async (dashbo
   await expectText(page.locator('.nav [aria-current]'), 'My lots');
   await page.evaluate(() => { window.print = () => {}; });
   await page.getByRole('button', { name: 'Print' }).click();
-  assert.match(await page.locator('.papers').textContent(), /Jug.*To pay: \$12\.00/);
+  await eventually(async () => assert.match(
+    await page.locator('.papers').textContent(), /Jug.*To pay: \$12\.00/));
 });
 
 scenario('“My lots” shows older bids on request', async (dashboard, gavel) => {

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 
 import { chooseMethod, openBill, PAY } from './checkout_page.mjs';
 import { countPages, inspect } from './event_room.mjs';
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectCount, expectText, expectValue } from './expect.mjs';
 import { CARDS, startFakeStripe } from './fake_stripe.mjs';
 import { GalaRoom } from './gala_room.mjs';
 import { MailServer } from './mail_server.mjs';
@@ -270,7 +270,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await openBill(olga.page, 'Bea');
     await olga.press('Add a line');
     const kind = olga.page.getByRole('dialog').getByLabel('Kind');
-    assert.equal(await kind.inputValue(), 'charge', 'neither a gift nor the postage');
+    await expectValue(kind, 'charge', 'neither a gift nor the postage');
     await kind.selectOption('shipping');
     await olga.fill({ amount: '4', text: 'Postage' });
     await olga.confirm('Save');
@@ -279,7 +279,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await olga.part(PAY).click();
     await eventually(async () => assert.equal((await bill('Bea')).paid, 64));
     await olga.chooseMore('Refund');
-    assert.equal(await olga.dialog.getByLabel('Method').inputValue(), 'transfer');
+    await expectValue(olga.dialog.getByLabel('Method'), 'transfer');
     await olga.confirm('Cancel');
     await room.api('POST', `invoices/${guests.Cai.number}/payments`, { amount: 96, method: 'cash' });
     await olga.go(staffPage('charges'));

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 
 import { schemas } from './api_document.mjs';
 import { faultsOn } from './axe.mjs';
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectAttribute, expectCount, expectText } from './expect.mjs';
 import { noteFigure } from './figures.mjs';
 import { scenarios } from './scenarios.mjs';
 
@@ -96,7 +96,7 @@ scenario('the page shows the state of the gateway and its services', async (dash
     const failed = services.locator('[data-tone="bad"]');
     await expectText(failed, /^<img src=x onerror=alert\(1\)>\s+not ready$/);
     await expectText(dashboard.metric('Up for'), '1d 01h');
-    assert.equal(await dashboard.metric('Subscribers').getAttribute('data-alarm'), 'true');
+    await expectAttribute(dashboard.metric('Subscribers'), 'data-alarm', 'true');
     answers.status = null;
     answers.cluster = null;
     await expectText(failed.nth(0), /^Frontend\s+unknown$/);

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectAttribute, expectCount, expectText } from './expect.mjs';
 import { leanAuction, replayed, scenarios, streamEvent } from './scenarios.mjs';
 
 const { scenario } = scenarios();
@@ -31,7 +31,7 @@ scenario('bidders get one notice when an auction ends', async (dashboard, gavel)
   const notices = dashboard.page.locator('.notice');
   await expectCount(notices, 3);
   for (const notice of await notices.all()) {
-    assert.equal(await notice.getAttribute('aria-live'), 'polite');
+    await expectAttribute(notice, 'aria-live', 'polite');
   }
   assert.doesNotMatch(await dashboard.notices.innerText(), /Of others/);
   // The next snapshot does not repeat them.

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 
-import { expectText } from './expect.mjs';
+import { expectEqual, expectText } from './expect.mjs';
 import { freePorts, GavelProcess } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
 
@@ -67,7 +67,7 @@ async function useDashboard(dashboard, { gavel, outside }) {
   const [{ id }] = await gavel.auctions();
   await dashboard.page.reload();
   await expectText(dashboard.standing, 'You lead at $7.');
-  assert.equal(new URL(dashboard.page.url()).pathname, `${FOLDER}lots/${id}`);
+  await expectEqual(() => new URL(dashboard.page.url()).pathname, `${FOLDER}lots/${id}`);
   await dashboard.page.getByRole('link', { name: 'Lots', exact: true }).click();
   await gavel.placeBid(id, 'bob', 9);
   await expectText(card.locator('.price'), '$9.00');

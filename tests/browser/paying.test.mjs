@@ -5,7 +5,7 @@ import { test } from 'node:test';
 
 import { openCardRoom } from './card_room.mjs';
 import { chooseMethod, STATUS } from './checkout_page.mjs';
-import { expectCount } from './expect.mjs';
+import { expectCount, expectValue } from './expect.mjs';
 import { scenarios } from './scenarios.mjs';
 
 const { browser } = scenarios({ launch: () => ({ dispose() {} }) });
@@ -57,7 +57,7 @@ test('the desk', async (t) => {
   await t.test('a name that is typed too early goes to the search', async () => {
     await openBill('Fay', 500);
     await desk.type('Ann Lee');
-    assert.equal(await desk.part('[name="party"]').inputValue(), 'Ann Lee');
+    await expectValue(desk.part('[name="party"]'), 'Ann Lee');
   });
 
   await t.test('a payment at the terminal is said to be only recorded', async () => {

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 
 import { Account } from './account.mjs';
 import { faultsOn } from './axe.mjs';
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectCount, expectEqual, expectText } from './expect.mjs';
 import { layoutFaultsOn, setTextSize } from './layout.mjs';
 import { scenarios } from './scenarios.mjs';
 
@@ -50,13 +50,14 @@ scenario('a phone shows four lots, one filled button and each refusal, also on i
     for (const id of ids.slice(1)) await gavel.placeBid(id, 'mira', 1_001);
     await dashboard.bid(dashboard.cards.first(), 'mira', '3');
     await expectText(dashboard.bidStatus, /^Too low/);
-    assert.equal(await countInSight(dashboard.bidStatus), 1);
+    await expectEqual(() => countInSight(dashboard.bidStatus), 1);
     await expectCount(page.locator('.button-primary:visible'), 1);
     await page.evaluate(() => Object.defineProperty(document, 'hidden', { value: true }));
     await dashboard.holdNotices();
     for (const id of ids.slice(1)) await gavel.placeBid(id, 'rob', 1_002);
     await expectText(page.locator('.notice'), /^Outbid: 4 lots\s+Vase, Cake, Lamp, Quilt\s+×$/);
-    assert.equal(await countInSight(dashboard.bidButtons), await dashboard.bidButtons.count());
+    await eventually(async () => assert.equal(
+      await countInSight(dashboard.bidButtons), await dashboard.bidButtons.count()));
     await expectWhole(dashboard, 'lot');
     assert.deepEqual(await faultsOn(page), []);
     await dashboard.typeBid('1500');

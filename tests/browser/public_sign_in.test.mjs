@@ -9,7 +9,9 @@ import { test } from 'node:test';
 import Provider from 'oidc-provider';
 
 import { Account } from './account.mjs';
-import { eventually, expectCount, expectText, SLOWNESS } from './expect.mjs';
+import {
+  eventually, expectCount, expectEqual, expectText, expectValue, SLOWNESS,
+} from './expect.mjs';
 import { freePorts, GavelProcess } from './gavel_process.mjs';
 import { MailServer } from './mail_server.mjs';
 import { scenarios } from './scenarios.mjs';
@@ -78,8 +80,7 @@ scenario('a mailed link makes an account', async (dashboard) => {
   await page.getByRole('textbox', { name: 'Your name' }).fill('Ann');
   await button(page, 'Save').click();
   await expectText(page.locator('#account'), /^Ann\s+#\d+$/);
-  assert.equal(await page.getByRole('textbox', { name: 'E-mail address' }).inputValue(),
-    'ann@example.org');
+  await expectValue(page.getByRole('textbox', { name: 'E-mail address' }), 'ann@example.org');
 }, SITE);
 
 scenario('a mailed link leads to the page that asked for it', async (dashboard, gavel) => {
@@ -109,7 +110,7 @@ scenario('a stranger signs up from a lot, returns, and awaits approval', async (
   await page.getByRole('textbox', { name: 'Your name' }).fill('Eve');
   await button(page, 'Save').click();
   await expectText(page.locator('.bid-box .form-hint'), /^The house must approve you/);
-  assert.equal(new URL(page.url()).pathname, `/lots/${id}`);
+  await expectEqual(() => new URL(page.url()).pathname, `/lots/${id}`);
 
   await operator.request('PATCH', `/api/accounts/${operator.number + 1}`, { limit: 500 });
   await page.locator('.bid-main button').waitFor({ timeout: 15_000 * SLOWNESS });

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 
 import { Account } from './account.mjs';
 import { faultsOn } from './axe.mjs';
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectCount, expectText, expectValue } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
 
@@ -359,7 +359,7 @@ scenario('operators correct bids, texts and results on the lot’s page', async 
   await finish(dashboard, 'Void');
   await correct(quilt, 'Award the lot');
   await expectText(dialog, /Sold to Ann.*Bob #\d/s);
-  assert.equal(await dialog.getByLabel('Price').inputValue(), '45.00');
+  await expectValue(dialog.getByLabel('Price'), '45.00');
   await dialog.getByLabel('Reason').selectOption('not_paid');
   await press(dialog, 'Award');
   await expectText(dialog.last(), /below the lot’s price/);
@@ -498,7 +498,7 @@ scenario('Back keeps the text in the forms of the house and of a sale', async (d
     await page.goBack();
     await terms.waitFor({ state: 'detached' });
     await page.goForward();
-    assert.equal(await terms.inputValue(), 'Collect by Friday.');
+    await expectValue(terms, 'Collect by Friday.');
     await press(page, 'Discard the changes');
     await eventually(async () => assert.equal(await terms.inputValue(), ''));
   }

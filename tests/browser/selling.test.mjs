@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import './texts.mjs';
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectCount, expectEqual, expectText, expectValue } from './expect.mjs';
 import { GavelProcess, send } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
 
@@ -32,7 +32,7 @@ scenario('a new lot has the rules that most houses want, and is open for bids',
       [lot.soft_close.window_seconds, lot.soft_close.extension_seconds], [120, 120]);
     assert.ok(Math.abs(lot.closing_time - Date.now() / 1_000 - 7_200) < 60);
     // The next lot ends at the same time, but is another one.
-    assert.equal(await form.getByLabel('Title').inputValue(), '');
+    await expectValue(form.getByLabel('Title'), '');
     assert.equal(await form.getByLabel('Category').inputValue(), 'Furniture');
     await dashboard.page.getByRole('link', { name: 'See the lot' }).click();
     await dashboard.page.getByRole('heading', { level: 2, name: 'Walnut desk' }).waitFor();
@@ -119,7 +119,8 @@ scenario('an invalid field shows a message, and nothing is sent', async (dashboa
       await field.getAttribute('aria-invalid'), 'true', message));
     const problem = (await field.getAttribute('aria-describedby')).split(' ')[1];
     await expectText(dashboard.page.locator(`#${problem}`), message);
-    assert.ok(await field.evaluate((node) => node === document.activeElement), message);
+    await eventually(async () => assert.ok(
+      await field.evaluate((node) => node === document.activeElement), message));
     await field.fill(valid[label]);
   }
   assert.deepEqual(sent, []);
@@ -152,9 +153,9 @@ scenario('nothing that the seller has entered is lost by an error or a reload',
     await form.getByLabel('Reserve').fill('80');
     await dashboard.page.reload();
     await expectCount(form, 1);
-    const values = await Promise.all(['Title', 'Description', 'Starting bid', 'Reserve'].map(
+    const values = () => Promise.all(['Title', 'Description', 'Starting bid', 'Reserve'].map(
       (label) => form.getByLabel(label).inputValue()));
-    assert.deepEqual(values, ['Odd', 'Long text', '5', '80']);
+    await expectEqual(values, ['Odd', 'Long text', '5', '80']);
     assert.equal(await form.getByLabel('Maximum bids').isChecked(), false);
   });
 

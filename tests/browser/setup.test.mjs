@@ -6,7 +6,7 @@ import { readdir } from 'node:fs/promises';
 import './texts.mjs'; // before the page's modules
 import { STAFF_PAGES } from '../../frontend/static/views/frame/staff_pages.js';
 import { faultsOn } from './axe.mjs';
-import { expectCount, expectText } from './expect.mjs';
+import { eventually, expectCount, expectText } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
 
@@ -27,7 +27,8 @@ scenario('an ordinary operator sees no form, and the command that helps',
   await expectText(page.locator('.setup-notice:visible'), /setup link.*gavel link --setup \d+$/s);
   await expectCount(page.locator('.setup-form:visible'), 0);
   await dashboard.go('#/operators/setup/backup');
-  assert.ok(await page.getByRole('button', { name: 'Download a backup' }).isDisabled());
+  await eventually(async () => assert.ok(
+    await page.getByRole('button', { name: 'Download a backup' }).isDisabled()));
   assert.deepEqual(await faultsOn(page), []);
 });
 

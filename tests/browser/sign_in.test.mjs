@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectCount, expectEqual, expectText } from './expect.mjs';
 import { FROM_SOURCES, GavelProcess } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
 
@@ -25,7 +25,7 @@ scenario('with the link in the start-up message an operator can cancel auctions'
     await dashboard.page.goto('about:blank'); // a change after "#" alone would not load the page
     await dashboard.page.goto(link);
     await dashboard.join('Olga');
-    assert.equal(new URL(dashboard.page.url()).hash, '#/operators');
+    await expectEqual(() => new URL(dashboard.page.url()).hash, '#/operators');
 
     await dashboard.go(`#/auctions/${id}`);
     await cancelButton(dashboard).click();

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { Account } from './account.mjs';
 import { faultsOn } from './axe.mjs';
 import { chooseOnLine } from './checkout_page.mjs';
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectCount, expectEqual, expectText } from './expect.mjs';
 import { GavelProcess, send } from './gavel_process.mjs';
 import { chosenLanguages } from './language_choice.mjs';
 import { MailServer } from './mail_server.mjs';
@@ -104,7 +104,7 @@ async function deskOf(dashboard, { mails }, language) {
       await expectWords(page.locator('.papers'), ...parts);
       await idle();
       await page.emulateMedia({ media: 'print' });
-      assert.deepEqual(await shown(page.locator('body > *')).evaluateAll((nodes) => (
+      await expectEqual(() => shown(page.locator('body > *')).evaluateAll((nodes) => (
         nodes.map((node) => node.className))), ['papers']);
       await page.emulateMedia({ media: null });
       if (PICTURES) await page.pdf({ path: fileOf(`${name}.pdf`), format: 'A4' });
@@ -313,7 +313,7 @@ async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin, language }
   await api('POST', `auctions/${auction.id}/close`, {});
   await desk.follow(settlement.title);
   await expectWords(main, 'Vase', 'Lamp');
-  assert.ok(page.url().endsWith(`/sales/${sale.id}/settlement`));
+  await eventually(() => assert.ok(page.url().endsWith(`/sales/${sale.id}/settlement`)));
   await desk.showSidebar();
   await desk.fill(page, { sale: '' });
   await desk.press(settlement.printAll);

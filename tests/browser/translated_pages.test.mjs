@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 
 import { Account } from './account.mjs';
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectAttribute, expectCount, expectText } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
 import { chosenLanguages, IS_DEFAULT_RUN } from './language_choice.mjs';
 import { layoutFaultsOn } from './layout.mjs';
@@ -107,7 +107,7 @@ for (const [locale, premiumLine] of chosenLanguages(Object.entries(PREMIUM_LINES
       if (PICTURES) await page.screenshot({ path: `${PICTURES}/${name}.png`, fullPage: true });
     };
     await visit('in', texts.account.scanCard);
-    assert.equal(await page.locator('html').getAttribute('lang'), language);
+    await expectAttribute(page.locator('html'), 'lang', language);
     await signIn(dashboard, guest);
     await visit('auctions', texts.lot.leadingBelow);
     await visit(`auctions/${ids.open}`, texts.rules.proxy);
@@ -122,10 +122,12 @@ for (const [locale, premiumLine] of chosenLanguages(Object.entries(PREMIUM_LINES
 
     await page.evaluate(() => { window.print = () => {}; });
     await page.locator('.own-paper').getByRole('button', { name: texts.operators.print }).click();
-    const invoice = await page.locator('.letter').textContent();
-    for (const words of [texts.invoice.invoice({ number: 1 }), premiumLine]) {
-      assert.ok(invoice.includes(words), `${words} is not in: ${invoice}`);
-    }
+    await eventually(async () => {
+      const invoice = await page.locator('.letter').textContent();
+      for (const words of [texts.invoice.invoice({ number: 1 }), premiumLine]) {
+        assert.ok(invoice.includes(words), `${words} is not in: ${invoice}`);
+      }
+    });
   }, { live: false, viewport: PHONE, media: { reducedMotion: 'reduce' }, contextOptions: { locale } });
 }
 

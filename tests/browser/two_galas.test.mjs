@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test';
 import { Account } from './account.mjs';
 import { PAY } from './checkout_page.mjs';
 import { launchBrowser } from './dashboard_page.mjs';
-import { eventually, SLOWNESS } from './expect.mjs';
+import { eventually, expectValue, SLOWNESS } from './expect.mjs';
 import { GalaRoom } from './gala_room.mjs';
 import { ACTS } from './live_room.mjs';
 
@@ -240,7 +240,7 @@ test('two galas with the same paddles bill the right guests, and leave no work o
   await office.fill({ name: 'Not saved' });
   await office.page.goBack();
   await office.page.goForward();
-  assert.equal(await office.part('[name="name"]').inputValue(), 'Not saved');
+  await expectValue(office.part('[name="name"]'), 'Not saved');
   await office.go(pageOf(room, ''));
   await office.chooseMore(room.texts.staff.copy);
   await office.dialog.getByLabel(room.texts.staff.name).fill('Gala next year');
