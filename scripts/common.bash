@@ -7,6 +7,7 @@ package_build=$root/build/package  # with link-time optimization
 clang_version=19                   # Debian 12 and 13 both have it
 cmake_version=3.25                 # the minimum in CMakeLists.txt
 compiler_megabytes=650             # the most that one compiler takes
+proc=/proc cgroup=/sys/fs/cgroup   # a test replaces these
 
 # Debian packages. COMMAND:PACKAGE is installed only if there is no COMMAND on the PATH.
 compiler_packages=("clang-$clang_version" "lld-$clang_version")
@@ -185,14 +186,14 @@ release_compiler() {
     echo "${CXX:-$(clang_compiler || echo c++)}"
 }
 
-# available_megabytes [ROOT]: prints the memory that the system has available, or the limit of this
+# Prints the memory that the system has available, or the limit of this
 # container if that is less. Prints nothing if neither is known.
 available_megabytes() {
     local kilobytes bytes file
     {
-        kilobytes=$(sed --quiet 's/^MemAvailable: *\([0-9]*\) kB$/\1/p' "${1-}/proc/meminfo" 2>/dev/null) || true
+        kilobytes=$(sed --quiet 's/^MemAvailable: *\([0-9]*\) kB$/\1/p' "$proc/meminfo" 2>/dev/null) || true
         [[ -z $kilobytes ]] || echo $((kilobytes / 1024))
-        for file in "${1-}"/sys/fs/cgroup/{memory.max,memory/memory.limit_in_bytes}; do
+        for file in "$cgroup"/{memory.max,memory/memory.limit_in_bytes}; do
             [[ -r $file ]] || continue
             bytes=$(<"$file")
             [[ ! $bytes =~ ^[0-9]+$ ]] || echo $((bytes / 1024 / 1024))
@@ -200,11 +201,11 @@ available_megabytes() {
     } | sort --numeric-sort | sed --quiet 1p
 }
 
-# parallel_jobs [ROOT]: prints how many compilers to run at a time. That is one for each processor, as far
-# as the memory allows. Tests give ROOT, a folder with their own proc and sys.
+# Prints how many compilers to run at a time. That is one for each processor, as far
+# as the memory allows.
 parallel_jobs() {
     local megabytes jobs
-    megabytes=$(available_megabytes "${1-}") jobs=$(nproc)
+    megabytes=$(available_megabytes) jobs=$(nproc)
     if [[ -n $megabytes ]] && ((megabytes / compiler_megabytes < jobs)); then
         jobs=$((megabytes / compiler_megabytes))
     fi

@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """Configuring names all missing packages at once, and the scripts limit their jobs by memory."""
 
-import os
 import re
 import subprocess
 import tempfile
@@ -11,10 +10,11 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 
 
-def in_scripts(command, **variables):
+def in_scripts(command):
     """Returns the words that a command prints after scripts/common.bash was read."""
-    return subprocess.check_output(["bash", "-euc", f". scripts/common.bash; {command}"], cwd=ROOT,
-                                   env=os.environ | variables, text=True).split()
+    return subprocess.check_output(["bash", "-euo", "pipefail", "-c",
+                                    f". scripts/common.bash; {command}"],
+                                   cwd=ROOT, text=True).split()
 
 
 def packages_of(*lists):
@@ -27,7 +27,7 @@ class Packages(unittest.TestCase):
         self.build = self.enterContext(tempfile.TemporaryDirectory())
 
     def configure(self, *options):
-        """Returns the exit status, and the packages of the only command that the output proposes."""
+        """Returns the exit status, and the packages of the one command that is proposed."""
         done = subprocess.run(["cmake", "-S", ROOT, "-B", self.build, *options], text=True,
                               capture_output=True)
         commands = re.findall(r"apt-get install --no-install-recommends (.*)", done.stderr)
@@ -35,16 +35,17 @@ class Packages(unittest.TestCase):
         return done.returncode, set(commands[0].split())
 
     def listed_tests(self, *options):
-        done = subprocess.run(["ctest", "--test-dir", self.build, "--show-only", *options], text=True,
-                              capture_output=True, check=True)
+        done = subprocess.run(["ctest", "--test-dir", self.build, "--show-only", *options],
+                              text=True, capture_output=True, check=True)
         return set(re.findall(r"Test +#\d+: (\w+)", done.stdout)), done.stderr
 
     def test_one_error_names_the_packages_of_the_build_and_of_the_tests(self):
-        hidden = [f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON" for name in ("CLI11", "spdlog", "doctest")]
+        hidden = [f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON"
+                  for name in ("CLI11", "spdlog", "doctest")]
         status, named = self.configure(*hidden, "-DCCTZ_LIBRARY=OFF", "-DESBUILD=OFF")
         self.assertEqual(status, 1)
-        self.assertLessEqual({"libcli11-dev", "libspdlog-dev", "libcctz-dev", "esbuild", "doctest-dev"},
-                             named)
+        self.assertLessEqual(
+            {"libcli11-dev", "libspdlog-dev", "libcctz-dev", "esbuild", "doctest-dev"}, named)
         self.assertNotIn("libssl-dev", named)
 
     def test_only_a_plain_ctest_leaves_out_the_tests_whose_packages_are_missing(self):
@@ -72,15 +73,15 @@ class Packages(unittest.TestCase):
 class Jobs(unittest.TestCase):
     def jobs(self, megabytes=None, **limits):
         """The number of jobs with 16 processors. The limits are those of a container."""
-        files = {"proc/meminfo": megabytes and f"MemFree: 1 kB\nMemAvailable:  {megabytes * 1024} kB",
-                 "sys/fs/cgroup/memory.max": limits.get("version_2"),
-                 "sys/fs/cgroup/memory/memory.limit_in_bytes": limits.get("version_1")}
+        files = {"meminfo": megabytes and f"MemFree: 1 kB\nMemAvailable:  {megabytes * 1024} kB",
+                 "memory.max": limits.get("version_2"),
+                 "memory/memory.limit_in_bytes": limits.get("version_1")}
         with tempfile.TemporaryDirectory() as root:
             for path, text in files.items():
                 if text:
                     Path(root, path).parent.mkdir(parents=True, exist_ok=True)
                     Path(root, path).write_text(f"{text}\n")
-            [jobs] = in_scripts(f"set -o pipefail; nproc() {{ echo 16; }}; parallel_jobs {root}")
+            [jobs] = in_scripts(f"proc={root} cgroup={root}; nproc() {{ echo 16; }}; parallel_jobs")
         return int(jobs)
 
     def test_each_processor_has_a_job_if_the_memory_is_enough_or_unknown(self):

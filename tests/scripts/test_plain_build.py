@@ -3,13 +3,12 @@
 
     tests/scripts/test_plain_build.py [PlainBuild.test_with_gcc | PlainBuild.test_with_clang]
 
-It builds the last commit in a container, and exits with 77 if there is no Docker engine. The compiler's
-cache is in ~/.cache/gavel/plain_build, so only the first run compiles everything.
+It builds the last commit in a container, and exits with 77 if there is no Docker engine.
+The compiler's cache is in ~/.cache/gavel/plain_build, so only the first run compiles everything.
 """
 
 import os
 import re
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -60,8 +59,8 @@ class PlainBuild(unittest.TestCase):
         self.shell("cmake --build build -j2")
         results = self.shell("ctest --test-dir build --output-on-failure")
         self.assertNotIn("did not run", results)
-        table = self.shell("sed -n '/^\\[basic]/,/^\\[full]/p' tests/tiers/tiers.txt | grep -c '^[a-z]'")
-        self.assertIn(f"0 tests failed out of {table.strip()}\n", results)
+        basic = self.shell("sed -n '/^.basic]/,/^.full]/p' tests/tiers/tiers.txt | grep -c ^[a-z]")
+        self.assertIn(f" 0 tests failed out of {basic.strip()}\n", results)
 
     def test_with_gcc(self):
         self.build_and_test("g++", "g++")
@@ -71,7 +70,7 @@ class PlainBuild(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if not shutil.which("docker") or subprocess.run(["docker", "info"], capture_output=True).returncode:
+    if subprocess.run("docker info", shell=True, capture_output=True).returncode != 0:
         print("skipped: no Docker engine answers `docker info`")
         sys.exit(77)
     unittest.main()
