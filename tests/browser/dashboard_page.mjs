@@ -8,7 +8,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { eventually, expectText, WITHIN_MS } from './expect.mjs';
+import { eventually, expectEqual, expectText, WITHIN_MS } from './expect.mjs';
 import { useStrictHandling } from './strict_handling.mjs';
 
 // Playwright loads faster with require() than with import.
@@ -65,6 +65,7 @@ async function changeView({ hash, withinMs }) {
 export class DashboardPage {
   #context;
   #origin;
+  #unanswered = new Set();
   problems = [];
 
   // In a browser context of its own. beforeLoad(page) runs before the page is opened.
@@ -101,6 +102,7 @@ export class DashboardPage {
     // With about:blank, Chromium would start a new process for each page.
     await this.page.goto(new URL('favicon.svg', url).href);
     this.problems = [];
+    this.#unanswered.clear();
     await this.page.setViewportSize(DESKTOP);
     await this.#load(url, options);
   }
@@ -127,7 +129,11 @@ export class DashboardPage {
       if (new URL(request.url()).origin !== this.#origin) {
         this.problems.push(`request to another host: ${request.url()}`);
       }
+      if (!request.url().includes('/stream')) this.#unanswered.add(request);
     });
+    for (const end of ['requestfinished', 'requestfailed']) {
+      page.on(end, (request) => this.#unanswered.delete(request));
+    }
     page.on('dialog', (dialog) => {
       this.problems.push(`dialog: ${dialog.message()}`);
       dialog.dismiss();
@@ -146,6 +152,20 @@ export class DashboardPage {
   }
 
   get origin() { return this.#origin; }
+
+  // The addresses of the requests that are under way, without streams.
+  get unanswered() { return [...this.#unanswered].map((request) => request.url()); }
+
+  // The page loads some of its code after the first view, and offers the languages last.
+  async untilFeaturesLoaded() {
+    await this.page.locator('#languages button').first().waitFor();
+  }
+
+  // Call it before a server's clock advances, since requests that are under way then time out.
+  async untilIdle() {
+    await this.untilFeaturesLoaded();
+    await expectEqual(() => this.unanswered, []);
+  }
 
   setOffline(offline) {
     return this.#context.setOffline(offline);

@@ -12,9 +12,9 @@ import { GavelProcess } from './gavel_process.mjs';
 
 const GUESTS = Number(process.env.EVENING_GUESTS ?? 5);
 const LOTS = Number(process.env.EVENING_LOTS ?? 8);
-// The most that a guest needs. Lots stay open that long after each guest has come.
-const SECONDS = 40 * SLOWNESS;
-const LATE_SECONDS = 5 * SLOWNESS; // a bid this close to the end extends the lot
+const GUEST_SECONDS = 40 * SLOWNESS; // the most that a guest needs
+const LATE_SECONDS = 120 * SLOWNESS; // a bid this close to the end extends the lot
+const EVENING_SECONDS = (GUESTS + 1) * GUEST_SECONDS + 2 * LATE_SECONDS;
 const PICTURE = new URL('../../evaluation/catalogue/celadon-vase-480.webp', import.meta.url);
 const PROJECTOR = { width: 1920, height: 1080 };
 const PHONE = { width: 390, height: 844 };
@@ -37,20 +37,13 @@ async function prepared(operator, gavel) {
   for (let i = 1; i <= LOTS; i += 1) {
     const { id } = await operator.createAuction({
       name: `Gift ${i}`, starting_bid: 10 * i, images: [{ large: hash, small: hash }],
-      closes_at: Date.now() / 1_000 + SECONDS + i / 10, increments: 'ebay', proxy: true,
+      closes_at: gavel.now() + EVENING_SECONDS + i / 10, increments: 'ebay', proxy: true,
       currency: 'EUR',
       soft_close: { window_seconds: LATE_SECONDS, extension_seconds: LATE_SECONDS },
     });
     ids.push(id);
   }
   return ids;
-}
-
-// The operator extends the evening, so that it lasts as long as the guests take on this machine.
-async function leaveTimeForGuest(operator, firstId) {
-  const { auction } = await operator.request('GET', `/api/auctions/${firstId}`);
-  const seconds = Math.ceil(SECONDS - (auction.closing_time - Date.now() / 1_000));
-  if (seconds > 0) await operator.request('POST', '/api/auctions/extend', { seconds });
 }
 
 // The guest scans a card, joins, and bids on two lots.
@@ -71,9 +64,11 @@ async function attend(browser, gavel, ids, { link }, i) {
 }
 
 test('a whole evening, from the first card to the printed settlement', {
-  timeout: ((GUESTS + 1) * SECONDS + 120 * SLOWNESS) * 1_000,
+  timeout: ((GUESTS + 1) * GUEST_SECONDS + 120 * SLOWNESS) * 1_000,
 }, async () => {
-  const gavel = await GavelProcess.launch({ environment: { ACCESS: 'accounts' } });
+  const gavel = await GavelProcess.launch({
+    environment: { ACCESS: 'accounts' }, movableClock: true,
+  });
   resources.push(() => gavel.dispose());
   const browser = await launchBrowser();
   resources.push(() => browser.close());
@@ -93,24 +88,28 @@ test('a whole evening, from the first card to the printed settlement', {
       await gavel.end('SIGKILL');
       await gavel.start();
     }
-    await leaveTimeForGuest(operator, ids[0]);
     guests.push(await attend(browser, gavel, ids, card, i));
   }
   await expectText(projector.page.locator('.screen'), /€[\d,.]+ raised/);
 
-  // A bid in the last seconds moves the end.
+  const advanceTo = async (moment) => {
+    for (const dashboard of guests) await dashboard.untilIdle();
+    await gavel.advanceClock(moment - gavel.now());
+  };
+
+  // A bid shortly before the end moves it.
   const lot = async () => (await operator.request('GET', `/api/auctions/${ids[0]}`)).auction;
   const { closing_time: end, highest_bidder: leader } = await lot();
   const late = guests.find((guest, i) => `#${cards[i].number}` !== leader);
   await late.go(`#/auctions/${ids[0]}`);
-  await eventually(async () => assert.ok(end - Date.now() / 1_000 < LATE_SECONDS - 1),
-    2 * SECONDS * 1_000);
+  await advanceTo(end - LATE_SECONDS / 2);
   await late.bidButtons.first().click();
   await eventually(async () => assert.ok((await lot()).closing_time > end));
 
   const auctions = async () => (await operator.request('GET', '/api/auctions')).auctions;
+  await advanceTo((await lot()).closing_time + LOTS / 10);
   await eventually(async () => (
-    assert.ok((await auctions()).every(({ status }) => status !== 'OPEN'))), 60_000 * SLOWNESS);
+    assert.ok((await auctions()).every(({ status }) => status !== 'OPEN'))));
 
   // The organiser: three taps from the last lot's end to the printer.
   const desk = await DashboardPage.open(browser, gavel.dashboardUrl, {

@@ -19,13 +19,13 @@ export class GalaRoom {
   #pages = [];
   texts = {};
 
-  static async open(t, browser, locale, environment = {}) {
+  static async open(t, browser, locale, environment = {}, { movableClock = false } = {}) {
     const room = new GalaRoom();
     room.#browser = browser;
     room.#locale = locale;
     room.texts = textsOf(locale.slice(0, 2));
     room.server = await GavelProcess.launch({
-      environment: { ACCESS: 'accounts', RATE_LIMIT_BURST: '1000', ...environment },
+      environment: { ACCESS: 'accounts', RATE_LIMIT_BURST: '1000', ...environment }, movableClock,
     });
     t.after(async () => {
       for (const problem of room.problems) console.error(problem);

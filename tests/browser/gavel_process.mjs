@@ -13,6 +13,7 @@ import { fileURLToPath } from 'node:url';
 import { eventually, SLOWNESS } from './expect.mjs';
 import { Faults } from './faults.mjs';
 import { LateProxy } from './late_proxy.mjs';
+import { MovableClock, removeSharedMemory } from './movable_clock.mjs';
 
 const REPOSITORY = fileURLToPath(new URL('../../', import.meta.url));
 const EXECUTABLE = process.env.GAVEL_BIN ?? join(REPOSITORY, 'build/release/gavel');
@@ -55,6 +56,7 @@ export class Processes {
       });
       createInterface({ input: stream }).on('line', (line) => this.#faults.read(line));
     }
+    if (env.FAKETIME_TIMESTAMP_FILE) child.once('exit', () => removeSharedMemory(child.pid));
     this.#children.set(name, child);
   }
 
@@ -76,10 +78,15 @@ export class Processes {
     }
   }
 
+  isRunning(name) {
+    const child = this.#children.get(name);
+    return child.exitCode === null && child.signalCode === null;
+  }
+
   // SIGTERM asks it to finish its work, SIGKILL is a crash.
   async endOne(name, signal) {
+    if (!this.isRunning(name)) return;
     const child = this.#children.get(name);
-    if (child.exitCode !== null || child.signalCode !== null) return;
     const ended = once(child, 'exit');
     child.kill(signal);
     const tooLong = setTimeout(() => child.kill('SIGKILL'), STOPPED_WITHIN_MS);
@@ -104,14 +111,16 @@ export class Processes {
 
 export class GavelProcess extends Processes {
   #environment;
+  #clock = null;
   proxy = null;
 
   // environment: variables that are set beside those of every test. With streamDelayMs, pages reach
   // the server through a LateProxy.
   // backup: the path of one that is restored first, with restoreOptions.
+  // movableClock: for now() and advanceClock().
   static async launch({
     environment = {}, streamDelayMs = process.env.STREAM_DELAY_MS, backup = null,
-    restoreOptions = [],
+    restoreOptions = [], movableClock = false,
   } = {}) {
     const gavel = new GavelProcess();
     await gavel.prepare();
@@ -123,7 +132,8 @@ export class GavelProcess extends Processes {
     for (const name of ['SERVICE', 'ACCESS', 'ADMIN_TOKEN', 'PUBLIC_URL']) {
       delete gavel.#environment[name];
     }
-    Object.assign(gavel.#environment, environment);
+    if (movableClock) gavel.#clock = await MovableClock.create();
+    Object.assign(gavel.#environment, gavel.#clock?.environment, environment);
     PORT_VARIABLES.forEach((name, i) => { gavel.#environment[name] = String(ports[i]); });
     if (backup !== null) gavel.command('restore', backup, ...restoreOptions);
     await gavel.start();
@@ -135,7 +145,22 @@ export class GavelProcess extends Processes {
 
   dispose() {
     this.proxy?.close();
-    return super.dispose();
+    return super.dispose().finally(() => this.#clock?.dispose());
+  }
+
+  // The server's time in Unix seconds.
+  now() {
+    return this.#clock.now();
+  }
+
+  // Also while the server is stopped. An open page learns the new time from its next request.
+  async advanceClock(seconds) {
+    this.#clock.advance(seconds);
+    if (!this.isRunning('gavel')) return;
+    // The server closes the connections that now seem idle for too long. These requests wake it
+    // and are repeated, so that the test's next request does not use such a connection.
+    await this.untilReady(this.gatewayUrl);
+    await this.untilReady(this.dashboardUrl);
   }
 
   get dashboardUrl() { return this.proxy?.url ?? `${localUrl(this.#environment.FRONTEND_PORT)}/`; }

@@ -14,29 +14,37 @@ import { FROM_SOURCES, GavelProcess } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
 import { textFilesOf, textsOf } from './texts.mjs';
 
+const SHORT_LOT = {
+  soft_close: { window_seconds: 120, extension_seconds: 120, max_times: 3 },
+  buy_now_price: 90, buy_now_policy: 'until_first_bid', duration_seconds: 100,
+};
+
 let operator;
+let ann;
 let lots; // with all kinds of rules and ends
 
 const { scenario } = scenarios({ launch: () => launchWithLots() });
 
 async function launchWithLots(environment = {}) {
-  const gavel = await GavelProcess.launch({ environment: { ACCESS: 'accounts', ...environment } });
+  const gavel = await GavelProcess.launch({
+    environment: { ACCESS: 'accounts', ...environment }, movableClock: true,
+  });
   operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');
   const { token } = await operator.request('POST', '/api/tokens', {});
-  await fillCatalogue(gavel.gatewayUrl, { count: 12, language: 'de', token });
   lots = await makeLots();
+  await gavel.advanceClock(SHORT_LOT.soft_close.extension_seconds); // ends the short lot
+  await fillCatalogue(gavel.gatewayUrl, { count: 12, language: 'de', token });
   return gavel;
 }
 
 async function makeLots() {
-  const ann = await operator.invite('Ann', 1_000);
+  ann = await operator.invite('Ann', 1_000);
   const now = Math.floor(Date.now() / 1_000);
   const kinds = [
-    { proxy: true, increments: 1, reserve: 500, duration_seconds: 900, retractions: true,
+    { proxy: true, increments: 1, reserve: 500, duration_seconds: 3_000, retractions: true,
       buy_now_price: 900, buy_now_policy: 'always',
       soft_close: { window_seconds: 120, extension_seconds: 120 } },
-    { soft_close: { window_seconds: 120, extension_seconds: 120, max_times: 3 },
-      buy_now_price: 90, buy_now_policy: 'until_first_bid', duration_seconds: 100 },
+    SHORT_LOT,
     { format: 'sealed_first_price' }, { format: 'vickrey' },
     { opens_at: now + 86_400, duration_seconds: 86_400 },
     { format: 'dutch', starting_bid: 90, dutch: { floor: 10, step: 1, interval_seconds: 3_600 } },
@@ -51,6 +59,16 @@ async function makeLots() {
   await operator.request('POST', `/api/auctions/${ids.at(-1)}/close`, {});
   await operator.request('POST', `/api/auctions/${ids.at(-2)}/cancel`, {});
   return ids;
+}
+
+// Yields these places, the pages of all lots, and last that of a lot which is about to end. That lot
+// is open only during its visit, so that it cannot end during another one.
+async function* withLots(places) {
+  yield* [...places, ...lots.map((id) => `auctions/${id}`)];
+  const { id } = await operator.createAuction({ name: '№ 8', starting_bid: 5, ...SHORT_LOT });
+  await ann.placeBid(id, 10);
+  yield `auctions/${id}`;
+  await operator.request('POST', `/api/auctions/${id}/close`, {});
 }
 
 // ---- Words -----------------------------------------------------------------------
@@ -86,18 +104,14 @@ function textsOnPage() {
 
 // Returns a function that waits until all requests but the event stream are answered, and the page
 // no longer says that it is loading. An answer may lead to the next request.
-function untilAnswered(page, loading = textsOf('de').shell.loading) {
-  const open = new Set();
-  page.on('request', (request) => { if (!request.url().includes('/stream')) open.add(request); });
-  for (const end of ['requestfinished', 'requestfailed']) {
-    page.on(end, (request) => open.delete(request));
-  }
+function untilAnswered(dashboard, loading = textsOf('de').shell.loading) {
+  const { page } = dashboard;
   return async () => {
     let quiet = 0;
     await eventually(async () => {
       const isLoading = (await page.locator('body').innerText()).includes(loading);
-      quiet = open.size === 0 && !isLoading ? quiet + 1 : 0;
-      assert.ok(quiet > 3, [page.url(), ...[...open].map((request) => request.url())].join(' '));
+      quiet = dashboard.unanswered.length === 0 && !isLoading ? quiet + 1 : 0;
+      assert.ok(quiet > 3, [page.url(), ...dashboard.unanswered].join(' '));
     });
   };
 }
@@ -147,7 +161,7 @@ for (const [device, viewport, colorScheme] of [
         problems.push(...faults.map((fault) => `${place}: ${fault}`));
       };
 
-      const answered = untilAnswered(page);
+      const answered = untilAnswered(dashboard);
 
       const [{ link }] = await operator.makeCards(1, 1_000, 'operator');
       await dashboard.go(new URL(link).hash);
@@ -155,10 +169,10 @@ for (const [device, viewport, colorScheme] of [
       await check('a sign-in link');
       await page.getByRole('button', { name: 'Teilnehmen' }).click();
       await expectCount(page.locator('#account:not([hidden])').filter({ hasText: 'Ida' }), 1);
-      for (const place of [...PAGES, ...lots.map((id) => `auctions/${id}`)]) {
+      for await (const place of withLots(PAGES)) {
         await dashboard.go(`#/${place}`);
         await answered();
-        await check(place, !lots.slice(1).some((id) => place.endsWith(id)));
+        await check(place, PAGES.includes(place) || place === `auctions/${lots[0]}`);
       }
       assert.deepEqual(problems, []);
     }, {
@@ -202,14 +216,14 @@ function faultsOfLayout() {
 
 scenario('on a phone nothing is cut or too wide, also with text of 200 %', async (dashboard) => {
   const { page } = dashboard;
-  const answered = untilAnswered(page);
+  const answered = untilAnswered(dashboard);
   const [{ link }] = await operator.makeCards(1, 1_000, 'operator');
   await dashboard.go(new URL(link).hash);
   await page.getByRole('textbox', { name: 'Ihr Name' }).fill('Ida');
   await page.getByRole('button', { name: 'Teilnehmen' }).click();
   await expectCount(page.locator('#account:not([hidden])').filter({ hasText: 'Ida' }), 1);
   const problems = [];
-  for (const place of [...PAGES, 'sell/import', 'sell/bids', ...lots.map((id) => `auctions/${id}`)]) {
+  for await (const place of withLots([...PAGES, 'sell/import', 'sell/bids'])) {
     await dashboard.go(`#/${place}`);
     await answered();
     for (const size of ['100%', '200%']) {
@@ -254,7 +268,7 @@ async function launchWithPseudoLanguage() {
 // It is the last scenario, since it replaces `operator` and `lots`.
 scenario('a language that is added as files has no untranslated or cut text', async (dashboard) => {
   const { page } = dashboard;
-  const answered = untilAnswered(page, inPseudoLanguage(textsOf('en').shell.loading));
+  const answered = untilAnswered(dashboard, inPseudoLanguage(textsOf('en').shell.loading));
   const [{ link }] = await operator.makeCards(1, 1_000, 'operator');
   await dashboard.go(new URL(link).hash);
   await page.getByRole('textbox', { name: inPseudoLanguage('Your name') }).fill('Ida');
@@ -274,8 +288,7 @@ scenario('a language that is added as files has no untranslated or cut text', as
     problems.push(...[...untranslated, ...await page.evaluate(faultsOfLayout)]
       .map((fault) => `${place}: ${fault}`));
   };
-  for (const place of [...PAGES, 'sell/import', 'sell/bids']) await visit(place);
-  for (const id of lots) await visit(`auctions/${id}`);
+  for await (const place of withLots([...PAGES, 'sell/import', 'sell/bids'])) await visit(place);
   const { sale } = await operator.request('POST', '/api/sales', { name: '№ 1', currency: 'USD' });
   await operator.request('POST', `/api/sales/${sale.id}/items`,
     { name: '№ 2', price: 45, admits: true, seats: 2, available_in_preview: true });

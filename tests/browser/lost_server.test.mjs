@@ -15,8 +15,8 @@ import { startS3Server } from './s3_server.mjs';
 import { scenarios } from './scenarios.mjs';
 
 const LONG_MS = 60_000 * SLOWNESS;
-// The last copy must begin within this time, so that it has the lamp as an open lot.
-const LAMP_SECONDS = Math.min(30 * SLOWNESS, 60);
+// The lamp is open in the last copy, and its end passes while there is no server.
+const LAMP_SECONDS = 900;
 const GUESTS = ['Ann', 'Ben', 'Cai', 'Dee'];
 const PART = '.setup-part';
 const { browser } = scenarios({ launch: () => ({ dispose() {} }) });
@@ -77,7 +77,7 @@ test('a new server finishes the sale of a lost one', async (t) => {
   }
   const [stripe, mails] = [await startFakeStripe(), await MailServer.launch()];
   const room = await GalaRoom.open(t, browser(), 'en-GB',
-    { STRIPE_URL: stripe.url, SSL_CERT_FILE: storage.certificate })
+    { STRIPE_URL: stripe.url, SSL_CERT_FILE: storage.certificate }, { movableClock: true })
     .finally(() => t.after(() => Promise.all([storage, stripe, mails].map((one) => one.close()))));
   const { server, operator } = room;
   const path = `/api/sales/${room.sale.id}`;
@@ -124,7 +124,7 @@ test('a new server finishes the sale of a lost one', async (t) => {
   const subjectsOf = (name) => mails.subjects(emailOf(name));
   const newSubjectsOf = (name) => subjectsOf(name).slice(mailsBefore[name]);
   const untilCopied = async () => {
-    const since = Date.now() / 1_000;
+    const since = server.now();
     await operator.request('POST', '/api/setup/backup', {});
     await eventually(async () => {
       const { off_site: copy } = await operator.request('GET', '/api/setup');
@@ -178,9 +178,8 @@ test('a new server finishes the sale of a lost one', async (t) => {
     await buyByCard('Ann', 2, { amount: 100 });
     await room.api('POST', `${billOf('Ann')}/issue`, {});
     phone = await room.visit('Eve', 'bidder', `#/sales/${room.sale.id}`);
-    await untilCopied(); // the first copy takes the longest, and must not use up the lamp's time
     lamp = await operator.createAuction(
-      { ...lot, name: 'Lamp', closes_at: Date.now() / 1_000 + LAMP_SECONDS });
+      { ...lot, name: 'Lamp', closes_at: server.now() + LAMP_SECONDS });
     await operator.request('POST', `/api/auctions/${lamp.id}/bid`,
       { bidder: `#${phone.number}`, amount: 20 });
     await untilCopied();
@@ -218,6 +217,8 @@ test('a new server finishes the sale of a lost one', async (t) => {
     await server.end('SIGKILL');
     await rm(server.dataDirectory, { recursive: true, maxRetries: 5 });
     await mkdir(server.dataDirectory, { mode: 0o700 });
+    await server.advanceClock(LAMP_SECONDS);
+    stripe.clockOffset += LAMP_SECONDS;
     await storage.become('working');
     await restoreInTerminal(server, sheet);
     mailsBefore = Object.fromEntries(GUESTS.map((name) => [name, subjectsOf(name).length]));

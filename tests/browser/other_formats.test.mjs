@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 
 import { expectCount, expectText } from './expect.mjs';
+import { GavelProcess } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
 
 const { scenario, withAnother } = scenarios();
@@ -24,14 +25,19 @@ scenario('a scheduled auction accepts no bids before it opens', async (dashboard
   await expectText(dashboard.sale.locator('.form-hint'), /^Opens /);
 
   const { id } = await gavel.createAuction({
-    name: 'Soon', starting_bid: 5, opens_at: Date.now() / 1000 + 2,
+    name: 'Soon', starting_bid: 5, opens_at: gavel.now() + 3_600,
   });
   await dashboard.go(`#/auctions/${id}`);
+  await expectText(dashboard.page.locator('.lot-title'), 'Soon');
+  await expectText(dashboard.leader, 'Not open yet');
+  await dashboard.untilIdle();
+  await gavel.advanceClock(3_600);
+  await expectText(dashboard.leader, 'No bids yet');
   await dashboard.bid(dashboard.sale, 'ann', '6');
   await expectText(dashboard.standing, 'You lead at $6.');
   await gavel.closeAuction(id);
   await expectText(dashboard.rules, /Sold to ann for \$6\.00\./);
-});
+}, { launch: () => GavelProcess.launch({ movableClock: true }) });
 
 // All amounts and bidders differ, so that the test can search the pages for them.
 for (const { name, format, explained, high, raised, low, paid } of [

@@ -89,8 +89,8 @@ scenario('the page of an auction shows no notices about it', async (dashboard, g
 scenario('an extension gives a notice on other views, unless a more important one is shown',
   async (dashboard, gavel) => {
     const make = (name) => gavel.createAuction({
-      name, starting_bid: 5, duration_seconds: 60,
-      soft_close: { window_seconds: 3_600, extension_seconds: 120 }, // each bid is a late one
+      name, starting_bid: 5, duration_seconds: 1_800,
+      soft_close: { window_seconds: 3_600, extension_seconds: 3_600 }, // each bid is a late one
     });
     const { id } = await make('Prolonged');
     const other = await make('Of no concern');
@@ -144,7 +144,7 @@ function replayedLater(auctions, ...later) {
 }
 
 async function listening(dashboard, replies) {
-  await dashboard.page.locator('#languages button').first().waitFor(); // a deferred feature
+  await dashboard.untilFeaturesLoaded();
   replies.ready = true;
 }
 

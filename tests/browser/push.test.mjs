@@ -199,7 +199,7 @@ scenario('an iPhone gets a hint about the home screen', async (dashboard) => {
   const { page } = dashboard;
   const hint = page.getByText('Add to Home Screen');
   await dashboard.go('#/mine');
-  await page.locator('#languages button').first().waitFor(); // it is added after the hint
+  await dashboard.untilFeaturesLoaded();
   assert.equal(await hint.count(), 0);
   await page.addInitScript(() => {
     navigator.standalone = false;

@@ -53,12 +53,13 @@ scenario('the last minute of a lot has the whole screen, then its result', async
   dashboard, gavel) => {
   await dashboard.go('#/screen');
   const { id } = await gavel.createAuction({
-    name: 'Brass clock', starting_bid: 10, duration_seconds: 8,
+    name: 'Brass clock', starting_bid: 10, duration_seconds: 60,
   });
   await gavel.placeBid(id, 'Mara', 64);
   const last = screen(dashboard).locator('.screen-last');
   await expectText(last, /Brass clock.*\$64.*Mara/s);
-  await expectText(last, /Sold to Mara/, 20_000 * SLOWNESS);
+  await gavel.closeAuction(id);
+  await expectText(last, /Sold to Mara/);
   await expectCount(screen(dashboard).locator('.screen-last:visible'), 0, 15_000 * SLOWNESS);
 });
 

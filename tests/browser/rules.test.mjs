@@ -4,7 +4,8 @@
 import assert from 'node:assert/strict';
 
 import { faultsOn } from './axe.mjs';
-import { expectCount, expectText, SLOWNESS } from './expect.mjs';
+import { expectCount, expectText } from './expect.mjs';
+import { GavelProcess } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
 
 const { scenario, withAnother } = scenarios();
@@ -187,6 +188,8 @@ scenario('a late bid extends an auction with a soft close as often as the seller
     await dashboard.bid(dashboard.sale, 'bob', '7');
     await expectText(dashboard.leader, 'by bob · 2 bids');
     assert.equal(await end(), second);
+    await dashboard.close(); // otherwise it would end during a later scenario
+    await expectText(dashboard.rules, /Sold to bob/);
   });
 
 scenario('no bid extends an auction past its hard end', async (dashboard, gavel) => {
@@ -230,13 +233,15 @@ scenario('amounts have the symbol and the decimals of the auction’s currency',
 
 scenario('an auction without bids ends unsold', async (dashboard, gavel) => {
   const { id } = await gavel.createAuction({
-    name: 'Left over', starting_bid: 5, duration_seconds: 6 * SLOWNESS, reserve: 7,
+    name: 'Left over', starting_bid: 5, duration_seconds: 3_600, reserve: 7,
   });
   await dashboard.go(`#/auctions/${id}`);
   await expectText(dashboard.leader, 'No bids yet');
-  await expectText(dashboard.leader, 'Nobody bid', 20_000 * SLOWNESS);
+  await dashboard.untilIdle();
+  await gavel.advanceClock(3_600);
+  await expectText(dashboard.leader, 'Nobody bid');
   await expectText(dashboard.rules, /The lot was not sold/);
-});
+}, { launch: () => GavelProcess.launch({ movableClock: true }) });
 
 scenario('the form checks the rules and sends them',
   async (dashboard, gavel) => {

@@ -5,7 +5,6 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
 import { Account } from './account.mjs';
@@ -19,9 +18,8 @@ const EXECUTABLE = process.env.GAVEL_BIN
 const CATALOGUE = 'Lot,Title,Starting bid,Reserve\n1,Hamper,20,\n2,Qiult,40,\n2A,Lamp,10,100\n';
 const MONTH_SECONDS = 30 * 86_400;
 // After an edit the server refuses bids on the lot for this long.
-const EDITED_MS = 5_000;
+const EDITED_SECONDS = 5;
 
-let editedAt = 0;
 let operator;
 let ann;
 let bob;
@@ -30,7 +28,7 @@ let paper; // the number of a card whose guest has no phone
 const { scenario, server } = scenarios({
   launch: async () => {
     const gavel = await GavelProcess.launch({
-      environment: { ACCESS: 'accounts', RATE_LIMIT_BURST: '1000' },
+      environment: { ACCESS: 'accounts', RATE_LIMIT_BURST: '1000' }, movableClock: true,
     });
     operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');
     await operator.request('PUT', '/api/house', { name: 'Hill School', currency: 'GBP' });
@@ -243,7 +241,6 @@ scenario('a sale opens, pauses and moves as a whole, and many lots change at onc
     await dialog.getByRole('textbox', { name: 'Category' }).fill('Gifts');
     await finish(dashboard, 'Change');
     await expectCount(rows(dashboard).filter({ hasText: 'Gifts' }), 3);
-    editedAt = Date.now();
     await expectUsable(dashboard, 'sale');
 
     await dashboard.openPage('Print');
@@ -259,6 +256,7 @@ scenario('a sale opens, pauses and moves as a whole, and many lots change at onc
     await press(page, 'Make slips');
     await expectText(shown(page.locator('.guest-card')),
       /^Hill School.*up to £100\.00\. Scan it by \w/s);
+    await server().advanceClock(EDITED_SECONDS); // the next scenario bids on the edited lots
   });
 
 scenario('the desk enters exact bids and paper sheets by keyboard, and can undo them',
@@ -281,7 +279,6 @@ scenario('the desk enters exact bids and paper sheets by keyboard, and can undo 
     await expectCount(form.locator('[name="lot"]:focus'), 1);
     await type(1);
     await expectText(form, /Hamper\. No bids/);
-    await setTimeout(Math.max(0, editedAt + EDITED_MS - Date.now()));
     await type(paper, 75);
     await expectText(dialog, /Nobody has used sign-in slip/);
     await type('Pat');
@@ -424,7 +421,7 @@ scenario('the second sale begins with no total, lot 1 and whole limits', async (
     await operator.createAuction({ name: `Cup ${i}`, starting_bid: 5, sale_id: summer.id });
   }
   await operator.request('PATCH', `/api/sales/${summer.id}`, {
-    closes_at: Date.now() / 1_000 + 55,
+    closes_at: server().now() + 55,
   });
   await expectCount(shown(screen.locator('li[data-phase="soon"]')), 12);
   await operator.request('POST', `/api/sales/${summer.id}/close`, {});

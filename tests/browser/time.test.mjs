@@ -3,10 +3,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { eventually, expectCount, expectText, SLOWNESS } from './expect.mjs';
+import { eventually, expectCount, expectText } from './expect.mjs';
+import { GavelProcess } from './gavel_process.mjs';
 import { leanAuction, replayed, scenarios, streamEvent } from './scenarios.mjs';
 
 const { scenario } = scenarios();
+
+const WITH_MOVABLE_CLOCKS = {
+  launch: () => GavelProcess.launch({ movableClock: true }),
+  beforeLoad: (page) => page.clock.install(),
+};
+
+// Lets the time pass for the server and for the page, until this moment in Unix seconds.
+async function advanceTo(dashboard, gavel, moment) {
+  await dashboard.untilIdle();
+  await gavel.advanceClock(moment - gavel.now());
+  await dashboard.page.clock.setSystemTime(gavel.now() * 1_000);
+}
 
 // Shifts the clock of the page.
 function clockOff(milliseconds) {
@@ -44,7 +57,7 @@ for (const [words, minutes] of [['ahead', 10], ['behind', -10]]) {
   scenario(`a computer whose clock is ten minutes ${words} shows the correct time left`,
     async (dashboard, gavel) => {
       const { id } = await gavel.createAuction({
-        name: `Seen ${words}`, starting_bid: 5, duration_seconds: 300,
+        name: `Seen ${words}`, starting_bid: 5, duration_seconds: 3_000,
       });
       const end = (await gavel.auction(id)).closing_time;
       const shown = dashboard.card(`Seen ${words}`).locator('.time-left');
@@ -58,7 +71,7 @@ for (const [words, minutes] of [['ahead', 10], ['behind', -10]]) {
 scenario('the time left stays correct when the computer’s clock is set',
   async (dashboard, gavel) => {
     const { closing_time: end } = await gavel.createAuction({
-      name: 'Set', starting_bid: 5, duration_seconds: 300,
+      name: 'Set', starting_bid: 5, duration_seconds: 3_000,
     });
     const shown = dashboard.card('Set').locator('.time-left');
     await expectTimeLeft(shown, end);
@@ -76,11 +89,11 @@ scenario('the time left stays correct when the computer’s clock is set',
 
 // Creates a lot and opens its page. Returns the box with its time.
 async function open(dashboard, gavel, fields) {
-  const { id } = await gavel.createAuction({ starting_bid: 5, ...fields });
+  const { id, closing_time: end } = await gavel.createAuction({ starting_bid: 5, ...fields });
   await expectCount(dashboard.card(fields.name), 1);
-  await dashboard.go(`#/auctions/${id}`); // a click could miss, since cards move when a lot ends
+  await dashboard.go(`#/auctions/${id}`);
   await expectText(dashboard.page.locator('.lot-title'), fields.name);
-  return { id, time: dashboard.sale.locator('.time') };
+  return { id, end, time: dashboard.sale.locator('.time') };
 }
 
 scenario('an auction without a duration has no end', async (dashboard, gavel) => {
@@ -92,27 +105,34 @@ scenario('an auction without a duration has no end', async (dashboard, gavel) =>
 
 scenario('near the end the time left changes its colour and label and shows tenths',
   async (dashboard, gavel) => {
+    const { end, time } = await open(dashboard, gavel, { name: 'Ending', duration_seconds: 3_600 });
     const colours = [];
     for (const [seconds, phase, words] of [
-      [539, 'running', /^Time left\s+8m \d\ds$/], [50, 'soon', /^Ending soon\s+\d\ds$/],
-      [4 + 5 * SLOWNESS, 'soon', /^Ending soon\s+\d\.\ds$/],
+      [539, 'running', /^Time left\s+8m \d\ds$/], [59, 'soon', /^Ending soon\s+\d\ds$/],
+      [10, 'soon', /^Ending soon\s+\d\.\ds$/],
     ]) {
-      const { time } = await open(dashboard, gavel, {
-        name: `Ends in ${seconds} s`, duration_seconds: seconds,
-      });
-      await expectText(time, words);
-      assert.equal(await time.getAttribute('data-phase'), phase);
-      colours.push(await time.locator('.time-left').evaluate(
-        (found) => getComputedStyle(found).color));
-      await dashboard.go('#/auctions');
+      await advanceTo(dashboard, gavel, end - seconds);
+      colours.push(await eventually(async () => {
+        // One reading, since the last phase is short.
+        const shown = await time.evaluate((box) => ({
+          words: box.innerText.trim(),
+          phase: box.dataset.phase,
+          colour: getComputedStyle(box.querySelector('.time-left')).color,
+        }));
+        assert.match(shown.words, words);
+        assert.equal(shown.phase, phase);
+        return shown.colour;
+      }));
     }
     assert.notEqual(colours[0], colours[1]);
     assert.equal(colours[1], colours[2]);
-  });
+  }, WITH_MOVABLE_CLOCKS);
 
 scenario('an auction whose time is over shows that and accepts no bids',
   async (dashboard, gavel) => {
-    const { time } = await open(dashboard, gavel, { name: 'Shortest sale', duration_seconds: 2 });
+    const { end, time } = await open(dashboard, gavel,
+      { name: 'Shortest sale', duration_seconds: 3_600 });
+    await advanceTo(dashboard, gavel, end);
     await expectText(time, /^Ended\s+\d+:\d\d:\d\d [AP]M$/);
     await expectText(dashboard.sale.locator('.price-box'), /Nobody bid$/);
     await expectCount(dashboard.bidButtons, 0);
@@ -120,10 +140,8 @@ scenario('an auction whose time is over shows that and accepts no bids',
     await expectText(dashboard.card('Shortest sale').locator('.time-left'), 'Ended');
     await expectText(dashboard.card('Shortest sale').locator('.card-state'), 'Not sold');
     await dashboard.go('#/history');
-    // A lot of the scenario before may end in between.
-    await expectText(dashboard.historyRows.filter({ hasText: 'Shortest sale' }).first(),
-      /Shortest sale\s+Time ended without a sale/);
-  });
+    await expectText(dashboard.historyRows.first(), /Shortest sale\s+Time ended without a sale/);
+  }, WITH_MOVABLE_CLOCKS);
 
 {
   const passed = replayed(() => streamEvent('a-log-9.1', 'snapshot', {
