@@ -5,6 +5,7 @@ There is a class for each folder, such as Folder_0_1_machine."""
 from __future__ import annotations
 
 import base64
+import functools
 import hashlib
 import hmac
 import json
@@ -33,6 +34,9 @@ from harness.http_client import HOST
 from harness.program import main
 from harness.sse import StreamReader
 from harness.waiting import limit_s, wait_for
+
+# `gavel verify` reads nothing but the proof, and most proofs are the same in every case.
+verify_once = functools.cache(verified)
 
 
 def is_proof(exchange):
@@ -100,7 +104,7 @@ class Folder:
         proofs = list(filter(is_proof, self.recording["reads"]))
         self.assertGreater(len(proofs), 20)
         for proof in proofs:
-            verified(send(gavel, proof["request"]).text)
+            verify_once(send(gavel, proof["request"]).text)
 
     def test_two_starts_give_the_recorded_responses_and_new_writes_their_results(self):
         found = []
