@@ -57,6 +57,15 @@ class Tiers(unittest.TestCase):
                for test in self.tests for argument in test.get("command", [])}
         self.assertEqual([path for path in test_files(ROOT / "tests") if path not in run], [])
 
+    def test_ci_opens_one_folder_of_each_release_and_the_newest_cluster_and_backup(self):
+        releases = sorted(([int(part) for part in path.parent.name.split(".")]
+                           for path in ROOT.glob("tests/releases/*/machine.tar.xz")))
+        names = [f"releases_{major}_{minor}" for major, minor in releases]
+        self.assertCountEqual(
+            [test["name"] for test in self.tests
+             if re.match(r"releases_\d", test["name"]) and "formats" not in test["LABELS"]],
+            [f"{name}_machine" for name in names] + [f"{names[-1]}_cluster", f"{names[-1]}_backup"])
+
     def test_the_manual_says_when_to_run_each_campaign(self):
         manual = (ROOT / "docs/development.md").read_text()
         section = manual.split("### Campaigns\n")[1].split("\n#")[0]

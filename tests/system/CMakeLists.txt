@@ -73,14 +73,16 @@ endforeach()
 
 # The cases that these files mark with @extended are a second test, which is in a later tier.
 if(NOT GAVEL_SANITIZE)
-  foreach(name access backup cluster_script evening mails off_site off_site_faults
-               raft_crashes repetitions restore_wait scheduled_backups setup tls two_phase)
+  foreach(name access backup cluster_script evening mails off_site off_site_faults package
+               postgres postgres_restore postgres_settings publish raft_crashes raft_disks raft_members
+               raft_partitions repetitions restore_wait returning_machines scheduled_backups setup tls two_phase)
     set_property(TEST system_${name} APPEND PROPERTY ENVIRONMENT GAVEL_TEST_PART=main)
     gavel_test(system_${name}_extended
       COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     set_tests_properties(system_${name}_extended PROPERTIES LABELS system TIMEOUT ${timeout_seconds}
       ENVIRONMENT "GAVEL_BIN=${tested_gavel};GAVEL_TEST_PART=extended")
   endforeach()
+  set_tests_properties(system_package_extended system_publish_extended PROPERTIES TIMEOUT 900)
 endif()
 
 set_tests_properties(system_package system_publish PROPERTIES TIMEOUT 900)  # each case boots a system

@@ -15,7 +15,7 @@ from pathlib import Path
 from harness.booted_system import SHARED, BootedSystem, why_no_systemd
 from harness.faults import CheckedTest
 from harness.gavel_process import EXECUTABLE, PORT_VARIABLES, ROOT, GavelProcess, free_port
-from harness.program import main
+from harness.program import extended, main
 from harness.waiting import wait_for
 
 GATEWAY = "http://localhost:8000"
@@ -153,6 +153,7 @@ class Package(unittest.TestCase):
         # Commands find the running server without further settings.
         self.assertIn("http://localhost:8080/#/in/", self.run_in("gavel", "link"))
 
+    @extended
     def test_a_killed_service_starts_again_with_its_data(self):
         auction, killed = self.place_bid(), self.main_pid()
         self.run_in("kill", "-KILL", str(killed))
@@ -160,12 +161,14 @@ class Package(unittest.TestCase):
         self.wait_ready()
         self.assert_has_bid(auction)
 
+    @extended
     def test_a_start_with_a_wrong_setting_fails_and_names_it(self):
         self.run_in("sed", "--in-place", "s/^#LOG_FORMAT=.*/LOG_FORMAT=yaml/", SETTINGS)
         with self.assertRaisesRegex(AssertionError, "Job for gavel.service failed"):
             self.run_in("systemctl", "restart", "gavel")
         wait_for(lambda: "LOG_FORMAT must be" in self.journal(), 10, "the journal has the reason")
 
+    @extended
     def test_an_upgrade_keeps_the_data_and_changed_settings(self):
         auction, before = self.place_bid(), self.main_pid()
         self.run_in("sed", "--in-place", "s/^#LOG_FORMAT=/LOG_FORMAT=/", SETTINGS)
@@ -187,6 +190,7 @@ class Package(unittest.TestCase):
                        stdout=subprocess.DEVNULL, check=True)
         return "newer.deb"
 
+    @extended
     def test_only_a_purge_deletes_the_data(self):
         auction = self.place_bid()
         self.dpkg("--remove", "gavel")

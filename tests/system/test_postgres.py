@@ -15,7 +15,7 @@ from harness.gavel_process import CLUSTER, OPERATOR, free_port
 from harness.http_client import HOST, call, is_ready
 from harness.ledger import Ledger, events_by_auction, expected_events
 from harness.postgres import PostgresServer
-from harness.program import main
+from harness.program import extended, main
 from harness.system_test import SystemTest
 from harness.waiting import wait_for
 from test_crash import Load
@@ -175,6 +175,7 @@ class TwoServicesTest(PostgresTest):
 
 
 class TwoServices(TwoServicesTest):
+    @extended
     def test_no_answered_bid_is_lost_or_doubled_when_a_service_or_the_database_is_killed(self):
         ledger = Ledger()
         rng = self.seeded()
@@ -216,6 +217,7 @@ class TwoServices(TwoServicesTest):
         note_figure("takeover of a log in PostgreSQL after SIGTERM", taken_over_s - stopped_s, "s",
                     2.5)
 
+    @extended
     def test_a_service_with_an_empty_disk_starts_from_the_snapshot_and_serves_all_events(self):
         auction = self.gavel.create()["id"]
         for first in range(100, 800, 100):

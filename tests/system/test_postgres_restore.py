@@ -9,7 +9,7 @@ import subprocess
 
 from harness.gavel_process import OPERATOR, ROOT, Platform
 from harness.postgres import PROGRAMS
-from harness.program import main
+from harness.program import extended, main
 from harness.waiting import wait_for
 from test_notices import NoticesTest
 from test_postgres import PostgresTest
@@ -68,6 +68,7 @@ class Restore(NoticesTest, PostgresTest):
         self.platform(environment={"AUCTION_LOG": url}).create()
 
 
+@extended
 class WithoutSystemIdentifier(Restore):
     """The user may not call pg_control_system(), as in some managed databases."""
 

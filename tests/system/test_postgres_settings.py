@@ -13,7 +13,7 @@ from harness.command import run_gavel
 from harness.gavel_process import free_port
 from harness.http_client import HOST, call
 from harness.postgres import PROGRAMS, PgBouncer
-from harness.program import main
+from harness.program import extended, main
 from harness.system_test import SystemTest
 from harness.waiting import limit_s, wait_for
 from test_postgres import PostgresTest
@@ -59,6 +59,7 @@ class Pooler(SettingsTest):
         self.assertNotIn("the log's database", gavel.one.log())
 
 
+@extended
 class InheritedSettings(SettingsTest):
     RECORDER = """
         CREATE TABLE public.seen (value text);
@@ -81,6 +82,7 @@ class InheritedSettings(SettingsTest):
                 self.assertEqual(seen, [[used]])
 
 
+@extended
 class LostStandby(SettingsTest):
     def set_standby(self, name: str) -> None:
         self.postgres.query(f"ALTER SYSTEM SET synchronous_standby_names = '{name}'")

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from harness.booted_system import SHARED, BootedSystem, why_no_systemd
 from harness.gavel_process import EXECUTABLE, ROOT
-from harness.program import main
+from harness.program import extended, main
 from harness.s3_server import NOT_INSTALLED, find_seaweedfs
 from harness.waiting import limit_s, wait_for
 
@@ -134,6 +134,7 @@ class InstalledPackage(unittest.TestCase):
         self.assertEqual(self.run_in("curl", "-s", "http://other.example.org"), "the other site")
         wait_for(lambda: not self.run_in("ss", "-Hltn", "sport = :443"), 20, "the site is gone")
 
+    @extended
     def test_publish_explains_failures_gets_a_certificate_and_can_be_undone(self):
         self.prepare_caddy()
         before = self.run_in("cat", *SETTINGS)
@@ -199,6 +200,7 @@ class InstalledPackage(unittest.TestCase):
         self.assertEqual(self.call("ann", "GET", f"{site}/api/auctions"), {})
         self.assertEqual(len(self.call("ann", "GET", f"{LOCAL}/api/auctions")["auctions"]), 1)
 
+    @extended
     def test_the_page_sets_the_address_and_backups_within_the_sandbox(self):
         self.shell("ip link add wlan0 type veth peer name other0 && ip link set other0 up && "
                    "ip address add 192.168.77.5/24 dev wlan0 && ip link set wlan0 up")
@@ -268,6 +270,7 @@ class InstalledPackage(unittest.TestCase):
 
         wait_for(is_copied, 90, "the lot is copied")
 
+    @extended
     def test_one_command_restores_the_off_site_copy_on_a_new_installation(self) -> None:
         # The service gets the first restic on this test's PATH, so other versions can be tried.
         shutil.copy(str(shutil.which("restic")), self.folder)
@@ -298,6 +301,7 @@ class InstalledPackage(unittest.TestCase):
         wait_for(lambda: (self.setup_at()["off_site"]["verified_at"] or 0) > 1, 120, "the trial")
         self.assertIsNone(self.setup_at()["off_site"]["failure"])
 
+    @extended
     def test_umount_releases_the_drive_and_backups_resume_when_it_returns(self) -> None:
         drive, folder = "/srv/a drive", "/srv/a drive/gavel"
         # Outside a container, systemd makes all mounts shared. /srv/medium keeps the drive's files.

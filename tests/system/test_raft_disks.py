@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 from harness.ledger import Ledger
-from harness.program import main
+from harness.program import extended, main
 from harness.raft_cluster import RaftCluster, RaftNode
 from harness.raft_test import RaftTest
 from harness.small_disk import fill, small_disk, why_no_mounts
@@ -65,9 +65,11 @@ class SlowFollowers(RaftTest):
     def test_a_stopped_node_catches_up_from_a_snapshot(self):
         self.fall_behind_and_return(RaftNode.kill, RaftNode.start)
 
+    @extended
     def test_a_paused_node_catches_up_from_a_snapshot(self):
         self.fall_behind_and_return(RaftNode.pause, RaftNode.resume)
 
+    @extended
     def test_crashes_of_a_node_that_catches_up_lose_no_bid(self):
         cluster, ledger = self.cluster(3, environment=OFTEN), Ledger()
         load = self.load(cluster, ledger)
@@ -81,6 +83,7 @@ class SlowFollowers(RaftTest):
         load.wait_progress()
         self.check_cluster(cluster, ledger, load)
 
+    @extended
     def test_crashes_of_all_nodes_during_snapshots_lose_no_bid(self):
         cluster, ledger = self.cluster(3, environment=OFTEN), Ledger()
         load = self.load(cluster, ledger)
@@ -93,6 +96,7 @@ class SlowFollowers(RaftTest):
 
 
 @unittest.skipIf(NO_MOUNTS, NO_MOUNTS)
+@extended
 class FullDisks(RaftTest):
     def with_small_disk(self, number: int) -> tuple[RaftCluster, RaftNode, Path]:
         disk = small_disk(self, SMALL_DISK_BYTES)
@@ -157,6 +161,7 @@ class FullDisks(RaftTest):
         self.check_cluster(cluster, ledger, load)
 
 
+@extended
 class DamagedLogs(RaftTest):
     """A node with a damaged log does not start, because votes or entries may be missing."""
 

@@ -8,7 +8,7 @@ import shutil
 
 from harness.gavel_process import free_port
 from harness.ledger import Ledger
-from harness.program import main
+from harness.program import extended, main
 from harness.raft_cluster import RaftCluster, RaftNode
 from harness.raft_test import RaftTest
 from harness.waiting import wait_for
@@ -29,6 +29,7 @@ class Membership(RaftTest):
             self.assertRegex(node.log(), "was removed from (this|its) cluster")
         del cluster.nodes[node.id]
 
+    @extended
     def test_all_nodes_of_a_cluster_can_be_replaced(self):
         cluster, ledger = self.cluster(3), Ledger()
         load = self.load(cluster, ledger)
@@ -48,6 +49,7 @@ class Membership(RaftTest):
         cluster.start()
         self.check_cluster(cluster, ledger)
 
+    @extended
     def test_a_new_node_follows_a_leader_that_its_snapshot_does_not_know(self):
         cluster = self.cluster(1)
         second = self.join(cluster, 2, cluster.nodes[1])  # this makes the only snapshot
@@ -61,6 +63,7 @@ class Membership(RaftTest):
         self.assertIn("restored the state at entry", newcomer.log())
         self.assertNotIn("is not a member", newcomer.log())
 
+    @extended
     def test_a_node_can_crash_while_it_joins(self):
         cluster, ledger = self.cluster(3, environment={"RAFT_SNAPSHOT_ENTRIES": "200"}), Ledger()
         load = self.load(cluster, ledger)
@@ -96,6 +99,7 @@ class Membership(RaftTest):
         self.remove(cluster, dead, living)
         self.check_cluster(cluster, ledger, load)
 
+    @extended
     def test_a_removed_node_returns_only_with_an_empty_folder(self):
         self.allow_fault("stopping after .*was removed from", "the node is refused")
         cluster = self.cluster(3)

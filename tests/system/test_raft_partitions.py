@@ -11,7 +11,7 @@ import unittest
 
 from harness.ledger import Ledger
 from harness.network import NamespaceNetwork
-from harness.program import main
+from harness.program import extended, main
 from harness.raft_cluster import NO_ANSWER, RaftCluster, RaftNode
 from harness.raft_load import create_auction
 from harness.raft_test import RaftTest
@@ -72,6 +72,7 @@ class RaftPartitions(RaftTest):
                              "a node that returns starts no election (pre-vote)")
         self.check_cluster(cluster, ledger, load, uncertain=uncertain)
 
+    @extended
     def test_an_isolated_follower_causes_no_election_and_catches_up(self):
         cluster, ledger = self.five(), Ledger()
         load = self.load(cluster, ledger)
@@ -89,6 +90,7 @@ class RaftPartitions(RaftTest):
         self.check_cluster(cluster, ledger, load)
         self.assertEqual(cluster.wait_leader().status()["term"], term)
 
+    @extended
     def test_a_leader_with_links_in_one_direction_is_replaced(self):
         cluster, ledger = self.five(), Ledger()
         load = self.load(cluster, ledger)
@@ -107,6 +109,7 @@ class RaftPartitions(RaftTest):
         load.wait_progress()
         self.check_cluster(cluster, ledger, load)
 
+    @extended
     def test_without_a_majority_no_bid_is_accepted(self):
         cluster, ledger, uncertain = self.five(), Ledger(), []
         load = self.load(cluster, ledger)
@@ -125,6 +128,7 @@ class RaftPartitions(RaftTest):
         load.wait_progress()
         self.check_cluster(cluster, ledger, load, uncertain=uncertain)
 
+    @extended
     def test_random_partitions_lose_no_bid(self):
         rng = self.seeded()
         cluster, ledger = self.five(), Ledger()

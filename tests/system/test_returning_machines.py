@@ -12,7 +12,7 @@ from harness.gavel_process import CLUSTER, CLUSTER_TOKEN, OPERATOR, ROOT, Platfo
 from harness.http_client import HOST
 from harness.machines import MachinesTest, ask_node, leader_of, wait_voters
 from harness.postgres import PostgresServer
-from harness.program import main
+from harness.program import extended, main
 from harness.waiting import wait_for
 
 CLOCK = runpy.run_path(str(ROOT / "tests/releases/recording/clock.py"))
@@ -34,6 +34,7 @@ def wait_logged(machine: Platform, text: str) -> None:
 
 
 class Members(MachinesTest):
+    @extended
     def test_a_voter_follows_a_leader_that_joined_while_it_was_down(self):
         # The leader's call back must come before its next heartbeat.
         slow = {"RAFT_HEARTBEAT_MS": "1000", "RAFT_ELECTION_TIMEOUT_MS": "2000-3000"}
@@ -60,6 +61,7 @@ class Members(MachinesTest):
         self.assertEqual(ask_node(third, "GET", "/raft/members").json["members"][2]["url"],
                          url_of(third))
 
+    @extended
     def test_machines_with_their_disks_at_new_addresses_elect_a_leader(self):
         machines = self.machines(3)
         self.lot(machines[0], "Lamp")
@@ -123,6 +125,7 @@ class FirstMachine(MachinesTest):
         wait_voters([first, second, third])
         self.assertEqual([lot["name"] for lot in first.auctions()], ["Lamp"])
 
+    @extended
     def test_the_operator_can_begin_another_house(self):
         self.allow_fault("has a new data folder", "the first machine has lost its own")
         machine = self.machine()
@@ -133,6 +136,7 @@ class FirstMachine(MachinesTest):
         self.call_as_member(machine, CLUSTER)
         self.lot(machine, "Lamp")
 
+    @extended
     def test_a_house_with_data_stops_only_for_the_secret_and_while_it_is_new(self):
         self.allow_fault("has a new data folder", "the first machine has lost its own")
         machine = self.machine()
@@ -163,6 +167,7 @@ class Clocks(MachinesTest):
         start_together(*machines[:2])
         return machines, lot
 
+    @extended
     def test_an_owner_of_a_log_in_postgresql_whose_clock_is_ahead_ends_no_lot(self):
         if not PostgresServer.is_installed():
             self.skipTest("the package postgresql is not installed")
@@ -199,6 +204,7 @@ class Clocks(MachinesTest):
         wait_logged(machines[0], "the clocks decide")
         self.act(machines[0], lot, "bid", self.ann, amount=60)
 
+    @extended
     def test_with_a_clock_behind_lots_wait_for_the_operator_also_under_the_next_leader(self):
         machines, lot = self.after_power_cut(-86_400, 3600, 3600)
         self.assert_waits(machines[0], lot)
@@ -212,6 +218,7 @@ class Clocks(MachinesTest):
         self.extend(machines[0])
         self.act(machines[0], lot, "bid", self.ann, amount=60)
 
+    @extended
     def test_lots_wait_for_the_operator_when_the_later_clock_was_right(self):
         machines, lot = self.after_power_cut(3600, 0, 3600)
         self.assert_waits(machines[0], lot)

@@ -20,9 +20,12 @@ gavel_simulation_test(server_simulation simulate_server --seeds ${seeds})
 set_tests_properties(server_simulation PROPERTIES LABELS "simulation;server_simulation")
 
 if(NOT GAVEL_SANITIZE)
-  gavel_simulation_test(server_simulation_extended simulate_server --from 7 --seeds 54)
-  # The seeds 61 to 400, in two processes.
-  gavel_simulation_test(server_campaign_1 simulate_server --from 61 --seeds 170 --step 2)
-  gavel_simulation_test(server_campaign_2 simulate_server --from 62 --seeds 170 --step 2)
+  gavel_simulation_test(server_simulation_extended simulate_server --from 7 --seeds 6)
+  foreach(seed 69 980 2755 3920)  # each has once found a bug
+    gavel_simulation_test(server_seed_${seed} simulate_server --seed ${seed})
+  endforeach()
+  # The seeds 13 to 400, in two processes.
+  gavel_simulation_test(server_campaign_1 simulate_server --from 13 --seeds 194 --step 2)
+  gavel_simulation_test(server_campaign_2 simulate_server --from 14 --seeds 194 --step 2)
   gavel_simulation_test(server_mutants simulate_server --mutants --seeds 1000)
 endif()
