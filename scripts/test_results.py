@@ -21,6 +21,20 @@ SEED = re.compile(r"GAVEL_TEST_SEED=\d+")
 CASES = re.compile(r"^(?:\[doctest\] test cases: +|Ran |(?:#|ℹ) tests )(\d+)", re.MULTILINE)
 SLOWEST_LISTED = 10
 
+# The budgets of .ci/run, in minutes on two cores with warm caches.
+WHOLE_BUDGET = 35
+CAMPAIGN_BUDGET = 30
+STAGE_BUDGETS = {"lint": 4, "tests": 25, "address, undefined": 6}
+# The groups of the stage "tests". A test belongs to the first one whose pattern begins its name.
+GROUPS = (
+    ("browser", r"browser_", 12),
+    ("system", r"system_|client_", 7),
+    ("releases", r"releases_", 1),
+    ("simulations", r"server_|raft_(simulation|seed)", 2),
+    ("unit and scripts", r"", 2),
+)
+BUILD_BUDGET = 1  # the rest of that stage
+
 
 @dataclass(frozen=True)
 class Result:
@@ -99,6 +113,36 @@ def print_replay(files: list[Path]) -> int:
     return 0
 
 
+def print_time(name: str, seconds: float, budget: int | None, verdict: str = "") -> None:
+    excess = "over budget" if budget and seconds > budget * 60 else ""
+    print(f"{name:24}{seconds / 60:8.1f}{budget or '':8}  {verdict:12}{excess}".rstrip())
+
+
+def print_groups(file: Path, stage_seconds: float) -> None:
+    """Tests run in parallel, so the elapsed time is divided in proportion to their durations."""
+    elapsed = float(ElementTree.parse(file).getroot().get("time", 0))
+    durations = {name: 0.0 for name, _, _ in GROUPS}
+    for result in read_results(file):
+        group = next(name for name, pattern, _ in GROUPS if re.match(pattern, result.name))
+        durations[group] += result.seconds
+    print_time("  build", stage_seconds - elapsed, BUILD_BUDGET)
+    for name, _, budget in GROUPS:
+        print_time(f"  {name}", elapsed * durations[name] / (sum(durations.values()) or 1), budget)
+
+
+def print_budgets(folder: Path, total_seconds: int, campaigns: list[str]) -> int:
+    print(f"{'':24}{'minutes':>8}{'budget':>8}")
+    for line in (folder / "stages.tsv").read_text().splitlines():
+        name, seconds, status = line.split("\t")
+        file = folder / f"{name}.xml"
+        budget = CAMPAIGN_BUDGET if name in campaigns else STAGE_BUDGETS.get(name)
+        print_time(name, int(seconds), budget, "passed" if status == "0" else f"FAILED ({status})")
+        if name == "tests" and file.exists():
+            print_groups(file, int(seconds))
+    print_time("total", total_seconds, None if campaigns else WHOLE_BUDGET)
+    return 0
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     commands = parser.add_subparsers(dest="command", required=True)
@@ -113,6 +157,10 @@ def main() -> int:
     replay = commands.add_parser(
         "replay", help="print a CTestTestfile.cmake that repeats the results, for one summary")
     replay.add_argument("files", type=Path, nargs="*")
+    budgets = commands.add_parser("budgets", help="print the times of .ci/run beside their budgets")
+    budgets.add_argument("--total", type=int, required=True, help="the seconds of the whole run")
+    budgets.add_argument("folder", type=Path, help="contains stages.tsv and each stage's results")
+    budgets.add_argument("campaigns", nargs="*", help="the stages that are campaigns")
     options = parser.parse_args()
     try:
         if options.command == "slowest":
@@ -121,6 +169,8 @@ def main() -> int:
             return list_skipped(options.file, options.fail)
         if options.command == "verdict":
             return print_verdict(options.file, options.repeat)
+        if options.command == "budgets":
+            return print_budgets(options.folder, options.total, options.campaigns)
         return print_replay(options.files)
     except (OSError, ElementTree.ParseError) as error:
         sys.exit(f"cannot read the results of the tests: {error}")

@@ -81,6 +81,32 @@ class Results(unittest.TestCase):
                          {"good": "Passed", "bad": "Failed", "lacking": "Skipped",
                           "absent": "Failed"})
 
+    def budgets(self, stages, total, *campaigns):
+        (self.folder / "stages.tsv").write_text(stages)
+        printed = run(RESULTS, "budgets", "--total", str(total), self.folder, *campaigns)
+        self.assertEqual(printed.returncode, 0, printed.stderr)
+        return [" ".join(line.split()) for line in printed.stdout.splitlines()[1:]]
+
+    def test_each_group_has_its_share_of_the_time_and_an_exceeded_budget_is_no_failure(self):
+        durations = {"browser_a": 1800, "browser_b": 1800, "system_a": 1440, "releases_a": 720,
+                     "raft_seed_7": 360, "server_simulation": 360, "raft_test": 720}
+        (self.folder / "tests.xml").write_text('<testsuite time="1200">%s</testsuite>' % "".join(
+            f'<testcase name="{name}" time="{time}" status="run"/>'
+            for name, time in durations.items()))
+        self.assertEqual(
+            self.budgets("lint\t300\t0\npackages\t6\t0\ntests\t1230\t8\n", 2160),
+            ["lint 5.0 4 passed over budget", "packages 0.1 passed", "tests 20.5 25 FAILED (8)",
+             "build 0.5 1", "browser 10.0 12", "system 4.0 7", "releases 2.0 1 over budget",
+             "simulations 2.0 2", "unit and scripts 2.0 2", "total 36.0 35 over budget"])
+
+    def test_a_stage_that_failed_to_build_has_no_groups(self):
+        self.assertEqual(self.budgets("tests\t60\t1\n", 60),
+                         ["tests 1.0 25 FAILED (1)", "total 1.0 35"])
+
+    def test_each_campaign_has_a_budget_and_their_sum_has_none(self):
+        self.assertEqual(self.budgets("seeds\t2400\t0\n", 2400, "seeds"),
+                         ["seeds 40.0 30 passed over budget", "total 40.0"])
+
     def test_a_warning_fails_although_the_compiler_succeeds(self):
         for script, status in (("true", 0), ("exit 3", 3), ("echo 'note: an ABI' >&2", 0),
                                ("echo 'warning: unused [-Wunused]' >&2", 1)):

@@ -49,7 +49,7 @@ class Tiers(unittest.TestCase):
                          [], "add these to tests/tiers/tiers.txt")
 
     def test_the_table_lists_each_test_once_and_nothing_else(self):
-        self.assertCountEqual(re.findall(r"^\w+", TABLE, re.MULTILINE),
+        self.assertCountEqual(re.findall(r"^\w+(?= )", TABLE, re.MULTILINE),
                               [test["name"] for test in self.tests])
 
     def test_each_test_file_belongs_to_a_test(self):

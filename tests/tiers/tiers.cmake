@@ -1,6 +1,7 @@
 # Reads tiers.txt. A plain `ctest` runs the basic tier, and `ctest -C all` selects from all tests.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/tiers.txt)
 file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/tiers.txt lines REGEX "^[^#]")
+list(FILTER lines EXCLUDE REGEX "^paths:")
 foreach(line IN LISTS lines)
   if(line MATCHES "^\\[(basic|full|campaign [a-z]+)\\]$")
     string(REPLACE " " ";" tier ${CMAKE_MATCH_1})
