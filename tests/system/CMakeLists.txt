@@ -23,36 +23,33 @@ if(GAVEL_SANITIZE)  # the other classes need libfaketime, which does not work wi
   set(cases_of_returning_machines Members)
 endif()
 
-if(NOT GAVEL_SANITIZE)
-  set(later_date_tests ledger_archive evening restore_wait repetitions ticket_rush)
+set(left_out load_generator)  # tests/evaluation runs it
+if(GAVEL_SANITIZE)  # all their cases need libfaketime
+  list(APPEND left_out ledger_archive evening restore_wait repetitions ticket_rush)
+endif()
+if(NOT is_release)
+  list(APPEND left_out executable)
 endif()
 
-if(is_release)
-  set(release_tests executable)
-endif()
+# The test system_NAME, followed by the suffix, runs test_NAME.py.
+function(gavel_system_test name)
+  cmake_parse_arguments(ARG "" "SUFFIX" "CASES;ENVIRONMENT" ${ARGN})
+  set(test system_${name}${ARG_SUFFIX})
+  gavel_test(${test} COMMAND ${Python3_EXECUTABLE} ${file_of_${name}} ${ARG_CASES})
+  set_tests_properties(${test} PROPERTIES LABELS system TIMEOUT ${timeout_seconds})
+  set_property(TEST ${test} PROPERTY ENVIRONMENT GAVEL_BIN=${tested_gavel} ${ARG_ENVIRONMENT})
+endfunction()
 
-# raft_: clusters of three or five nodes.
-foreach(name ${concurrent_tests} access access_control accounts backup bad_clients benchmark command_line
-        compatibility demo ${release_tests} ${later_date_tests}
-        contract conventions crowd documents drill expiry full_disk growth harness health images internet
-        items large_sales live lots monitoring notices postgres_restore trace purchases
-        openapi api_properties
-        package patroni postgres proofs reverse_proxies rules services_down sign_in two_phase
-        postgres_settings corrected_email receipts recovery restore people mails sales replacement_drill
-        import invoices invoice_documents invoice_records invoice_sums payments old_keys paddles paging merging viewers
-        guests seats open_work delivery copies gift_receipts line_refunds units setup scheduled_backups publish
-        cluster_script five_services house_settings public_page members_command tls tls_machines signed_receipts
-        off_site_faults off_site_restore field_errors sale_fields event_mails
-        raft_disks raft_elections raft_members raft_partitions returning_machines volumes)
-  set(labels system)
-  if(name IN_LIST concurrent_tests)
-    list(APPEND labels concurrent)
+file(GLOB files CONFIGURE_DEPENDS test_*.py)
+foreach(file ${files})
+  string(REGEX REPLACE ".*/test_(.*)\\.py$" "\\1" name ${file})
+  set(file_of_${name} ${file})
+  if(NOT name IN_LIST left_out)
+    gavel_system_test(${name} CASES ${cases_of_${name}})
   endif()
-  gavel_test(system_${name}
-    COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py
-            ${cases_of_${name}})
-  set_tests_properties(system_${name} PROPERTIES
-    LABELS "${labels}" TIMEOUT ${timeout_seconds} ENVIRONMENT "GAVEL_BIN=${tested_gavel}")
+  if(name IN_LIST concurrent_tests)
+    set_property(TEST system_${name} APPEND PROPERTY LABELS concurrent)
+  endif()
 endforeach()
 
 if(is_release)
@@ -64,11 +61,8 @@ endif()
 set(postgres_cases_of_recovery DamagedSnapshot InvoiceNumbers)
 set(postgres_cases_of_trace OneProcess)
 foreach(name contract large_sales live recovery notices rules sales trace)
-  gavel_test(system_${name}_with_postgres
-    COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py
-            ${postgres_cases_of_${name}})
-  set_tests_properties(system_${name}_with_postgres PROPERTIES LABELS system TIMEOUT ${timeout_seconds}
-    ENVIRONMENT "GAVEL_BIN=${tested_gavel};GAVEL_TEST_LOG=postgresql")
+  gavel_system_test(${name} SUFFIX _with_postgres CASES ${postgres_cases_of_${name}}
+    ENVIRONMENT GAVEL_TEST_LOG=postgresql)
 endforeach()
 
 # The cases that these files mark with @extended are a second test, which is in a later tier.
@@ -77,10 +71,7 @@ if(NOT GAVEL_SANITIZE)
                postgres postgres_restore postgres_settings publish raft_crashes raft_disks raft_members
                raft_partitions repetitions restore_wait returning_machines scheduled_backups setup tls two_phase)
     set_property(TEST system_${name} APPEND PROPERTY ENVIRONMENT GAVEL_TEST_PART=main)
-    gavel_test(system_${name}_extended
-      COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
-    set_tests_properties(system_${name}_extended PROPERTIES LABELS system TIMEOUT ${timeout_seconds}
-      ENVIRONMENT "GAVEL_BIN=${tested_gavel};GAVEL_TEST_PART=extended")
+    gavel_system_test(${name} SUFFIX _extended ENVIRONMENT GAVEL_TEST_PART=extended)
   endforeach()
   set_tests_properties(system_package_extended system_publish_extended PROPERTIES TIMEOUT 900)
 endif()
@@ -95,12 +86,8 @@ set_tests_properties(system_invoice_sums PROPERTIES
 
 # The log of a house with years of auctions; also for evaluation/run_benchmarks.
 gavel_program(write_history LIGHT SOURCES write_history.cpp LINKS gavel_runner ${GAVEL_MALLOC})
-foreach(name archive damage)
-  gavel_test(system_${name}
-    COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
-  set_tests_properties(system_${name} PROPERTIES LABELS system TIMEOUT ${timeout_seconds}
-    ENVIRONMENT "GAVEL_BIN=${tested_gavel};WRITE_HISTORY_BIN=$<TARGET_FILE:write_history>")
-endforeach()
+set_property(TEST system_archive system_damage APPEND PROPERTY
+  ENVIRONMENT "WRITE_HISTORY_BIN=$<TARGET_FILE:write_history>")
 
 # A test is skipped if the machine lacks something for any of its cases (harness/program.py). The
 # expression catches a file that ends with unittest.main(), which exits with 0 then.
