@@ -57,6 +57,18 @@ class Tiers(unittest.TestCase):
                for test in self.tests for argument in test.get("command", [])}
         self.assertEqual([path for path in test_files(ROOT / "tests") if path not in run], [])
 
+    def test_the_basic_tier_needs_only_the_programs_that_are_built_for_it(self):
+        if not (BUILD / "build.ninja").exists():
+            return  # scripts/test uses Ninja
+        commands = subprocess.check_output(
+            ["ninja", "-C", BUILD, "-t", "commands", "basic_programs", "unit_tests"], text=True)
+        built = set(re.findall(r" -o (\S+)", commands))
+        needed = {path for test in self.tests if "basic" in test["LABELS"]
+                  for word in test.get("command", []) + test.get("ENVIRONMENT", [])
+                  for path in re.findall(re.escape(f"{BUILD}/") + "(.+)", word)}
+        self.assertIn("gavel", needed)
+        self.assertEqual(needed - built, set(), "add these to basic_programs")
+
     def test_ci_opens_one_folder_of_each_release_and_the_newest_cluster_and_backup(self):
         releases = sorted(([int(part) for part in path.parent.name.split(".")]
                            for path in ROOT.glob("tests/releases/*/machine.tar.xz")))

@@ -11,6 +11,8 @@ gavel_program(simulate NORMAL
           simulate.cpp simulation.cpp state_machine.cpp
   LINKS gavel_raft)
 
+add_dependencies(basic_programs simulate)
+
 # scripts/simulate runs more seeds.
 gavel_simulation_test(raft_simulation simulate --seeds 200)
 if(NOT GAVEL_SANITIZE)

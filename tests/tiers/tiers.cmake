@@ -13,6 +13,10 @@ foreach(line IN LISTS lines)
   endif()
 endforeach()
 
+# The programs that the basic tier runs, besides the unit tests. scripts/test compiles only these for it.
+add_custom_target(basic_programs)
+add_dependencies(basic_programs gavel)
+
 # Takes the place of add_test(NAME ...). A plain ctest also leaves out the tests whose packages are
 # missing (scripts/cmake/packages.cmake).
 function(gavel_test name)

@@ -12,7 +12,7 @@ gavel_program(simulate_server LIGHT
   LINKS gavel_runner ${GAVEL_MALLOC})
 
 # scripts/simulate --server runs more seeds. With sanitizers two are enough to run all code.
-set(seeds 6)
+set(seeds 12)
 if(GAVEL_SANITIZE)
   set(seeds 2)
 endif()
@@ -20,7 +20,6 @@ gavel_simulation_test(server_simulation simulate_server --seeds ${seeds})
 set_tests_properties(server_simulation PROPERTIES LABELS "simulation;server_simulation")
 
 if(NOT GAVEL_SANITIZE)
-  gavel_simulation_test(server_simulation_extended simulate_server --from 7 --seeds 6)
   foreach(seed 69 980 2755 3920)  # each has once found a bug
     gavel_simulation_test(server_seed_${seed} simulate_server --seed ${seed})
   endforeach()
