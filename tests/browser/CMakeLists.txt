@@ -9,6 +9,8 @@ function(gavel_browser_test name file)
   set_tests_properties(${name} PROPERTIES
     LABELS browser TIMEOUT 600 FIXTURES_REQUIRED browser_packages SKIP_RETURN_CODE 77
     ENVIRONMENT "${environment}")
+  # scripts/test gives ctest three slots for each processor, and Chromium keeps most of a processor busy.
+  set_tests_properties(${name} PROPERTIES PROCESSORS 2)
 endfunction()
 
 # One test a file, such as browser_bidding, so that ctest can spread them over the processors.
