@@ -35,7 +35,7 @@ export function onceReconnected(listener) {
 export class UpdateStream {
   #handlers;
   #shared = new SharedStream({
-    open: () => { if (!this.#isOpen) this.#connect(); },
+    open: () => this.#open(),
     close: () => this.#close(),
     position: () => (this.isNarrow ? NARROW_POSITION : this.#lastEventId),
     status: () => (
@@ -60,6 +60,7 @@ export class UpdateStream {
   #invalid = 0; // number of invalid messages in a row
   #retryTimer = null;
   #openTimer = null;
+  #mayBeCancelled = false; // a navigation has begun since the last check
   #state = null;
   #isPaused = false; // the server can accept no bids at the moment
 
@@ -87,6 +88,7 @@ export class UpdateStream {
     addEventListener('online', () => { if (this.#source !== null) this.reconnect(); });
     addEventListener('offline', () => this.#setState('offline'));
     document.addEventListener('visibilitychange', () => this.#check());
+    addEventListener('beforeunload', () => { this.#mayBeCancelled = true; });
   }
 
   // The stream of a sale begins with a snapshot. That of all lots continues at the same position,
@@ -129,8 +131,16 @@ export class UpdateStream {
     return this.#source !== null && this.#source.readyState !== EventSource.CLOSED;
   }
 
+  // A tab that was frozen or hidden may have had no stream for a long time.
+  #open() {
+    if (this.#isOpen) return;
+    if (Date.now() - this.#lastReceivedAt > STREAM_SLEPT_MS) this.#showLoss();
+    this.#connect();
+  }
+
   #close() {
     clearTimeout(this.#retryTimer);
+    this.#retryTimer = null;
     clearTimeout(this.#openTimer);
     this.#source?.close();
     this.#source = null;
@@ -185,9 +195,7 @@ export class UpdateStream {
       if (source !== this.#source) return;
       clearTimeout(this.#openTimer);
       this.#connectedAt = null;
-      if (this.#state !== 'connecting') {
-        this.#setState(navigator.onLine ? 'reconnecting' : 'offline');
-      }
+      this.#showLoss();
       // The browser reconnects by itself after a lost connection, but not after an HTTP error.
       if (source.readyState === EventSource.CLOSED) this.#connectLater();
     };
@@ -295,14 +303,29 @@ export class UpdateStream {
     this.#retryTimer = setTimeout(() => this.#connect(), delay);
   }
 
-  // Proxies and sleeping computers can drop a connection without an error.
+  // Proxies and sleeping computers can drop a connection without an error. So do browsers when a
+  // navigation begins, even if it is stopped or ends in a download: Firefox closes the stream, and
+  // WebKit still reports it as open.
   #check() {
     this.#shared.check();
     const now = Date.now();
     const slept = Math.min(now - this.#lastChecked, now - this.#lastReceivedAt) > STREAM_SLEPT_MS;
     this.#lastChecked = now;
-    if (!this.#isOpen) return;
-    if (slept || now - this.#lastReceivedAt > STREAM_SILENCE_MS) this.reconnect();
+    const mayBeCancelled = this.#mayBeCancelled;
+    this.#mayBeCancelled = false;
+    if (this.#source === null || this.#retryTimer !== null) return;
+    if (!this.#isOpen) {
+      this.#showLoss();
+      this.#connect();
+    } else if (slept || now - this.#lastReceivedAt > STREAM_SILENCE_MS) {
+      this.reconnect();
+    } else if (mayBeCancelled) {
+      this.#connect();
+    }
+  }
+
+  #showLoss() {
+    if (this.#state !== 'connecting') this.#setState(navigator.onLine ? 'reconnecting' : 'offline');
   }
 
   #setState(state) {

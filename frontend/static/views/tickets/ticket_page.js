@@ -161,7 +161,9 @@ class TicketSheet {
   #balance = element('b', { className: 'data' });
   #due = element('p', {}, this.#balance, ' ', this.#atDoor, ' ',
     element('a', { href: '#/mine/purchases', textContent: texts.items.seeBill }));
-  #calendar = element('a', { className: 'button', textContent: texts.tickets.calendar });
+  // Without `download`, the link begins a navigation, for which browsers cancel the event stream.
+  #calendar = element('a',
+    { className: 'button', download: '', textContent: texts.tickets.calendar });
   #lots = element('a', { className: 'button button-primary', textContent: texts.tickets.seeLots });
   #seller = element('p', { className: 'label data' });
   #seats;
