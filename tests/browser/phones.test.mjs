@@ -98,3 +98,16 @@ scenario('an older browser gets a message in place of the page', async (dashboar
   newContext: true,
   beforeLoad: (page) => page.addInitScript(() => { delete window.HTMLDialogElement; }),
 });
+
+scenario('a browser that reports an invalid language can bid', async (dashboard, gavel) => {
+  const { id } = await gavel.createAuction({ name: 'Clock', starting_bid: 5 });
+  await dashboard.go(`#/auctions/${id}`);
+  await expectText(dashboard.bidButtons.first(), /^Bid /);
+  await dashboard.bid(dashboard.sale, 'ann', '7.50');
+  await expectText(dashboard.standing, /^You lead at .7\.50/);
+}, {
+  newContext: true,
+  beforeLoad: (page) => page.addInitScript(() => {
+    Object.defineProperty(navigator, 'languages', { value: ['C'] });
+  }),
+});

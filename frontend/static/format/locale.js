@@ -31,7 +31,11 @@ export function locale() {
 
 // The first language of the browser. The page may have no texts in it.
 export function userLocale() {
-  return globalThis.navigator?.languages?.[0] ?? locale();
+  try {
+    return Intl.getCanonicalLocales(globalThis.navigator?.languages?.[0])[0] ?? locale();
+  } catch {
+    return locale(); // WebKit on Linux can report "C", which is not a language tag
+  }
 }
 
 // make(locale, ...given) is called once for each locale and `given`: creating an Intl formatter
