@@ -136,10 +136,10 @@ export const OWN_BIDS_SHOWN = 50;
 
 // ---- A lot's page ----------------------------------------------------------------
 export const NEXT_BIDS_SHOWN = 3;
-// A press soon after the amount on the button has changed was meant for the old one.
-export const BID_CHANGED_MS = 300;
 // A second press within this time is part of a double click.
 export const DOUBLE_PRESS_MS = 500;
+// A control that shifts by no more than this has not moved under the finger.
+export const MOVED_PX = 8;
 // An amount this many times the next bid needs a confirmation. It may have a digit too many, or
 // lack its decimal sign.
 export const FAR_ABOVE = 10;

@@ -3,6 +3,7 @@
 
 import { texts } from '../texts/texts.js';
 import { element, newId } from './element.js';
+import { guarded } from './press_guard.js';
 
 // body: a node. Resolves with true if the user confirms.
 export function confirm(question) {
@@ -23,7 +24,7 @@ export function confirmationForm({ title, body, action, danger = false }) {
     type: 'submit', value: 'yes', textContent: action,
   });
   const form = element('form', { method: 'dialog' }, heading, body,
-    element('div', { className: 'dialog-actions' }, cancel, go));
+    element('div', { className: 'dialog-actions' }, cancel, guarded(go)));
   return { form, heading, cancel };
 }
 

@@ -10,6 +10,7 @@ import {
 } from '../../parts/card_words.js';
 import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { guarded } from '../../parts/press_guard.js';
 import { hashOf } from '../../parts/router.js';
 import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/texts.js';
@@ -27,7 +28,7 @@ export class CardPage {
   #signIn = element('a', { className: 'button button-primary', textContent: texts.items.signIn });
   #amount = new AmountField(texts.card.upTo, { name: 'up_to' }, texts.card.upToHint);
   #promise = element('p', { className: 'data' });
-  #submit = element('button', { className: 'button button-primary' });
+  #submit = guarded(element('button', { className: 'button button-primary' }));
   #end = button(texts.card.end, () => this.#send(0));
   #form = element('form', { className: 'stacked-form', noValidate: true }, this.#amount.root,
     this.#promise, element('div', { className: 'join-choices' }, this.#submit, this.#end),

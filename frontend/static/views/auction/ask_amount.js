@@ -4,6 +4,7 @@ import { formatMoneyBriefly } from '../../format/locale.js';
 import { choiceButtons } from '../../parts/amount_field.js';
 import { confirm, opened } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
+import { guarded } from '../../parts/press_guard.js';
 import { texts } from '../../texts/texts.js';
 
 // For a text with two meanings. question and choices: the problem and the choices of readAmount().
@@ -14,6 +15,7 @@ export async function askAmount({ problem: question, choices }, currency) {
     className: 'button', type: 'button', textContent: texts.shell.cancel,
   });
   const buttons = choiceButtons(choices, currency, (amount) => dialog.close(String(amount)));
+  for (const node of buttons) if (node instanceof HTMLElement) guarded(node);
   const dialog = element('dialog', { className: 'dialog' }, element('form', {}, title,
     element('div', { className: 'dialog-actions' }, cancel, ...buttons)));
   dialog.setAttribute('aria-labelledby', title.id);

@@ -9,13 +9,14 @@ import { formatForField, readAmount } from '../../format/amounts.js';
 import { formatFullTime, formatMoneyBriefly } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import {
-  APPROVAL_POLL_MS, BID_CHANGED_MS, DOUBLE_PRESS_MS, FAR_ABOVE, NEXT_BIDS_SHOWN, TEXT_SHOWN,
+  APPROVAL_POLL_MS, DOUBLE_PRESS_MS, FAR_ABOVE, NEXT_BIDS_SHOWN, TEXT_SHOWN,
 } from '../../limits.js';
 import { admissionWords, CardLink } from '../../parts/card_words.js';
 import { element, newId, setText } from '../../parts/element.js';
 import { costWords } from '../../parts/fee_words.js';
 import { statusLine } from '../../parts/form_status.js';
 import { unitWords } from '../../parts/live_words.js';
+import { guarded, PressGuard } from '../../parts/press_guard.js';
 import { hashOf } from '../../parts/router.js';
 import { saleStateOf } from '../../parts/sale_words.js';
 import { standingWordOf } from '../../parts/standing.js';
@@ -35,8 +36,8 @@ export class BidForm {
   #auctionId;
   #model;
   #auction = null;
-  #next = Array.from({ length: NEXT_BIDS_SHOWN }, (_, i) => new NextBid(i === 0, (button) => (
-    this.#pressNext(button))));
+  #next = Array.from({ length: NEXT_BIDS_SHOWN }, (_, i) => new NextBid(i === 0,
+    (amount) => this.#press(amount), (amount) => this.#showChanged(amount)));
   #signIn = element('a', {
     className: 'button button-primary', textContent: texts.bid.signIn,
   });
@@ -52,7 +53,7 @@ export class BidForm {
   #amount = element('input', {
     name: 'amount', inputMode: 'decimal', autocomplete: 'off', maxLength: 40, required: true,
   });
-  #submit = element('button', { className: 'button button-primary' });
+  #submit = guarded(element('button', { className: 'button button-primary' }));
   #typedCost = element('p', { className: 'typed-cost' });
   #hint = element('p', { className: 'form-hint' });
   #status = statusLine();
@@ -339,12 +340,8 @@ export class BidForm {
     await this.#press(amount);
   }
 
-  #pressNext(button) {
-    if (!button.hasJustChanged) {
-      this.#press(button.amount);
-      return;
-    }
-    const written = formatMoneyBriefly(button.amount, this.#auction.currency);
+  #showChanged(amount) {
+    const written = formatMoneyBriefly(amount, this.#auction.currency);
     this.#setResult(() => ({ words: texts.bid.changed({ amount: written }), outcome: 'done' }));
   }
 
@@ -458,21 +455,22 @@ function refused(words) {
 // A button with one of the next amounts.
 class NextBid {
   #isMain;
-  #changedAt = -Infinity;
+  #guard;
   amount = null;
 
-  constructor(isMain, onPress) {
+  constructor(isMain, onPress, onChanged) {
     this.#isMain = isMain;
     this.root = element('button', {
       className: `button ${isMain ? 'button-primary' : ''}`, type: 'button', hidden: true,
     });
-    this.root.addEventListener('click', () => onPress(this));
+    this.root.addEventListener('click', () => onPress(this.amount));
+    this.#guard = new PressGuard(this.root, { onChanged: () => onChanged(this.amount) });
   }
 
   // amount: null for no button.
   draw(amount, { rules, currency }) {
     if (amount === this.amount) return;
-    if (this.amount !== null && !rules?.dutch) this.#changedAt = performance.now();
+    this.#guard.setOffer(rules?.dutch ? null : amount); // a Dutch price only falls
     this.amount = amount;
     this.root.hidden = amount === null;
     if (amount === null) return;
@@ -482,7 +480,4 @@ class NextBid {
     setText(this.root, this.#isMain ? words : written);
     this.root.setAttribute('aria-label', words);
   }
-
-  // A press now was probably meant for the amount before.
-  get hasJustChanged() { return performance.now() - this.#changedAt < BID_CHANGED_MS; }
 }

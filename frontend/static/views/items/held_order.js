@@ -10,6 +10,7 @@ import { APPROVAL_POLL_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { guarded } from '../../parts/press_guard.js';
 import { replaceHash } from '../../parts/router.js';
 import { loadText, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/texts.js';
@@ -35,7 +36,7 @@ export class HeldOrder {
   #onChange;
   #isChecking = false;
   #words = element('p', { className: 'data' });
-  #pay = element('a', { className: 'button button-primary' });
+  #pay = guarded(element('a', { className: 'button button-primary' }));
   #held = element('section', { className: 'panel held-order', hidden: true }, this.#words,
     element('div', { className: 'item-levels' }, this.#pay,
       button(texts.card.cancelOrder, () => this.#release())));

@@ -6,6 +6,7 @@ import { element, setText } from '../../parts/element.js';
 import { costWords } from '../../parts/fee_words.js';
 import { showStatus, statusLine } from '../../parts/form_status.js';
 import { askWords } from '../../parts/live_words.js';
+import { PressGuard } from '../../parts/press_guard.js';
 import { amountDue, feesOf } from '../../state/fees.js';
 import { isPaused } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
@@ -23,9 +24,8 @@ export class AskButton {
   /** @type {LiveLot | null} */
   #lot = null;
   #offer = ''; // the lot and the amount on the button; '' if it takes no bid
-  #changedAt = -Infinity;
-  /** @type {number | null} */
-  #touchedAt = null;
+  #guard = new PressGuard(this.#button,
+    { onChanged: () => this.#showChanged(), offerMs: LIVE_TAP_MS });
   #isSending = false;
   root = element('div', { className: 'live-bidding' },
     this.#button, this.#signIn, this.#cost, this.#status);
@@ -33,10 +33,9 @@ export class AskButton {
   /** @param {Model} model */
   constructor(model) {
     this.#model = model;
-    this.#button.addEventListener('pointerdown', () => { this.#touchedAt = performance.now(); });
+    this.#guard.setOffer(this.#offer);
     this.#button.addEventListener('keydown', (event) => {
       if (event.repeat) event.preventDefault();
-      else this.#touchedAt = performance.now();
     });
   }
 
@@ -54,7 +53,7 @@ export class AskButton {
     if (lot === null) return;
     const obstacle = isLost ? texts.live.noConnection : this.#obstacleIn(lot);
     const offer = obstacle === null ? `${lot.id} ${lot.live.ask}` : '';
-    if (offer !== this.#offer) this.#changedAt = performance.now();
+    this.#guard.setOffer(offer);
     this.#offer = offer;
     if (offer === '' && this.#status.dataset.outcome === 'done') {
       showStatus(this.#status, '', 'none'); // it asks for another tap
@@ -62,8 +61,7 @@ export class AskButton {
     this.#signIn.hidden = identity.mayBid || identity.account !== null;
     this.#button.hidden = !identity.mayBid;
     // Use aria-disabled, since with `disabled` the button would lose the focus at each bid.
-    const isNew = performance.now() - this.#changedAt < LIVE_TAP_MS;
-    this.#button.setAttribute('aria-disabled', String(offer === '' || isNew));
+    this.#button.setAttribute('aria-disabled', String(offer === '' || this.#guard.isOfferNew()));
     setText(this.#button, obstacle ?? texts.bid.bidAmount({ amount: askWords(lot) }));
     setText(this.#cost, offer === '' ? ''
       : costWords(amountDue(lot, lot.live.ask), feesOf(lot, sales), lot.currency) ?? '');
@@ -79,15 +77,14 @@ export class AskButton {
     return identity.is(lot.highest_bidder) ? texts.live.yourBid : null;
   }
 
+  #showChanged() {
+    if (this.#lot === null || this.#offer === '') return;
+    showStatus(this.#status, texts.bid.changed({ amount: askWords(this.#lot) }), 'done');
+  }
+
   async #press() {
     const lot = this.#lot;
-    const touchedAt = this.#touchedAt ?? performance.now();
-    this.#touchedAt = null;
     if (lot === null || this.#offer === '' || this.#isSending) return;
-    if (touchedAt - this.#changedAt < LIVE_TAP_MS) {
-      showStatus(this.#status, texts.bid.changed({ amount: askWords(lot) }), 'done');
-      return;
-    }
     this.#isSending = true;
     showStatus(this.#status, '', 'none');
     try {

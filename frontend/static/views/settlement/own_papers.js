@@ -10,6 +10,7 @@ import { button } from '../../parts/button.js';
 import { element } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { FormStatus, showStatus, statusLine } from '../../parts/form_status.js';
+import { guarded } from '../../parts/press_guard.js';
 import { isForCharity } from '../../state/sales.js';
 import { texts } from '../../texts/texts.js';
 import { askForAddress } from './address_dialog.js';
@@ -264,7 +265,7 @@ function cardButtonOf(invoice) {
     () => status.follow((onRetry) => goToCardPage(invoice, onRetry), () => ''),
     'button button-primary');
   pay.name = `card-${invoice.sale_id}`;
-  root.prepend(pay);
+  root.prepend(guarded(pay));
   return [root, ...textBlock(invoice.card_test_mode ? texts.paying.testMode : '')];
 }
 

@@ -9,6 +9,7 @@ import { formatMoneyBriefly } from '../../format/locale.js';
 import { ITEMS_POLL_MS, SIGN_IN_PAGE_BYTES } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { PressGuard } from '../../parts/press_guard.js';
 import { hashOf, replaceHash } from '../../parts/router.js';
 import { saleNameOf, whenAndWhere } from '../../parts/sale_words.js';
 import { TicketLink } from '../../parts/ticket_link.js';
@@ -45,6 +46,7 @@ export class OrderPage {
   #seatsLeft = element('p', { className: 'label' });
   #terms = element('a', { href: '#/about/terms', target: '_blank', textContent: texts.room.terms });
   #submit = element('button', { className: 'button button-primary', ariaLive: 'polite' });
+  #guard = new PressGuard(this.#submit);
   #note = element('p', { className: 'label' });
   #buyer;
   #payment;
@@ -111,6 +113,7 @@ export class OrderPage {
     this.close();
     this.#address = address;
     this.#choice = null;
+    this.#guard.setOffer(null);
     this.#isPlacing = false;
     this.#buyer.name.control.value = query.get('name') ?? this.#model.identity.chosenName;
     this.#payment.reset(query.has('pay') ? query.get('pay') === 'now' : this.#isOfTickets);
@@ -194,6 +197,7 @@ export class OrderPage {
     ].filter(Boolean).join(' '));
     this.#terms.hidden = !house.has('terms');
     this.#submit.hidden = this.#buyer.mustLeave || (order.needsApproval && !this.#buyer.isAsking);
+    this.#guard.setOffer(items.map(({ price }) => price).join());
     setText(this.#submit, actionWords(order, items[0], money(order.total)));
   }
 
