@@ -27,6 +27,8 @@ test_packages=("${build_packages[@]}" "${packaging_packages[@]}" doctest-dev
     ip:iproute2 mount:mount jq:jq python3-jsonschema python3-aiosmtpd curl:curl
     systemctl:systemd libfaketime openssl:openssl python3-icalendar zbarimg:zbar-tools)
 browser_packages=(node:nodejs npm:npm chromium-headless-shell:chromium-headless-shell)
+# For the campaign "browsers". WebKit has no headless mode, so it needs an X server.
+other_browser_packages=(WebKitWebDriver:webkit2gtk-driver firefox-esr:firefox-esr Xvfb:xvfb)
 clang_packages=("clang-$clang_version" "libclang-rt-$clang_version-dev")
 # Reverse proxies, databases and Prometheus for the tests, and what run_benchmarks compares Gavel
 # with. Only CI installs them, because the packages start their servers; without them, these tests
@@ -165,16 +167,26 @@ install_packages() {
     done
 }
 
-# Installs the S3 server of the tests, which Debian does not have. Without micromamba or a `weed` on the
-# PATH, the tests that need it are skipped.
-install_seaweedfs() {
-    local folder=${XDG_CACHE_HOME:-$HOME/.cache}/gavel/seaweedfs
-    if [[ -x $folder/bin/weed ]] || command -v weed >/dev/null || ! command -v micromamba >/dev/null; then
+# install_from_conda COMMAND PACKAGE VERSION: installs a program of the tests that Debian does not have.
+# Without micromamba or the COMMAND on the PATH, the tests that need it are skipped.
+install_from_conda() {
+    local folder=${XDG_CACHE_HOME:-$HOME/.cache}/gavel/$2
+    if [[ -x $folder/bin/$1 ]] || command -v "$1" >/dev/null || ! command -v micromamba >/dev/null; then
         return
     fi
-    echo "installing seaweedfs"
+    echo "installing $2"
     micromamba create --yes --quiet --prefix "$folder" --override-channels --channel conda-forge \
-        seaweedfs=4.18 >/dev/null || echo "going on without seaweedfs" >&2
+        "$2=$3" >/dev/null || echo "going on without $2" >&2
+}
+
+# The S3 server of the tests.
+install_seaweedfs() {
+    install_from_conda weed seaweedfs 4.18
+}
+
+install_other_browsers() {
+    install_packages "${other_browser_packages[@]}"
+    install_from_conda geckodriver geckodriver 0.37
 }
 
 clang_compiler() {
