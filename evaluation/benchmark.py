@@ -10,7 +10,7 @@ Two modes:
   auction back to see that each accepted bid is there exactly once.
 
 Exit status: 0 all is well; 1 something measured was wrong (errors, missing bids); 2 the command
-line is wrong or the server cannot be reached.
+line is wrong, or the server cannot be reached or creates no auction.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from typing import Callable, Mapping, TextIO
 from http_exchange import (Client, DEFAULT_URL, ExchangeError, NotHTTP, Response, Target,
                            TargetError, error_kind, resolve_target)
 from load import (ACCEPTED, LoadResult, LoadSettings, REFUSED, WorkerDied, auction_id_of,
-                  create_auctions, run_load, verify)
+                  create_auctions, refusal, run_load, verify)
 from report import ERRORS, Report, Samples, html_report, json_report, summarize, text_report
 
 EXIT_OK, EXIT_WRONG, EXIT_USAGE = 0, 1, 2
@@ -48,6 +48,14 @@ class WrongAnswer(Exception):
     """An answer came, and breaks the contract."""
 
 
+def creates_nothing(target: Target, error: ExchangeError) -> CannotStart:
+    """The advice for a server that does not create the first auction."""
+    advice = {"status 401": "the benchmark needs a server without accounts",
+              "status 503": "wait until the server is ready"}.get(
+        error.kind, f"give the address of the gateway or the dashboard, such as {DEFAULT_URL}")
+    return CannotStart(f"{target.url} creates no auction ({error}); {advice}")
+
+
 class Loop:
     """Create, bid, close, read the history, one request after the other on one connection."""
 
@@ -64,7 +72,8 @@ class Loop:
         self._history: Response | None = None  # the last one
 
     def measure(self, iterations: int, on_progress: Callable[[int], None]) -> Report:
-        """A wrong answer ends its iteration, a connection that fails ends the loop, Ctrl-C too."""
+        """A wrong answer ends its iteration, a connection that fails ends the loop, Ctrl-C too.
+        `CannotStart` if the first auction is refused."""
         report = Report(
             "loop", self._client.target.url, time.time(), 0.0,
             {"iterations": iterations, "connections": 1, "lean": self._lean}, self._outcomes,
@@ -131,6 +140,8 @@ class Loop:
             raise
         if response.status != (201 if name == "create" else 200) and not (
                 self._lean and response.status == 204):
+            if name == "create" and number == 0:
+                raise creates_nothing(self._client.target, refusal(response))
             add(ERRORS)
             raise WrongAnswer(f"status {response.status} to {name}")
         add(name)
@@ -240,8 +251,7 @@ def measure_load(client: Client, settings: LoadSettings, check: bool,
     try:
         ids = create_auctions(client, settings.run, settings.auctions)
     except ExchangeError as error:
-        raise CannotStart(f"{settings.target.url} creates no auction ({error}); "
-                          "is this the gateway or the dashboard of the platform?") from None
+        raise creates_nothing(settings.target, error) from None
     started_unix_s = time.time()
     result = run_load(settings, ids, on_progress)
     report = load_report(settings, result, started_unix_s)

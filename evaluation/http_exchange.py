@@ -56,7 +56,8 @@ class Target:
 
 
 def parse_target(url: str) -> Target:
-    """The parts of an `http://` URL; `TargetError` for anything that cannot be one."""
+    """The parts of an `http://` URL; `TargetError` for anything that cannot be one. The URL of
+    the API or of its documentation stands for the server."""
     try:
         parts = urlsplit(url)
         port = parts.port
@@ -70,7 +71,8 @@ def parse_target(url: str) -> Target:
     if parts.query or parts.fragment or parts.username is not None:
         raise TargetError(
             f"'{url}' has more than host, port and path; give one such as {DEFAULT_URL}")
-    return Target(url, parts.hostname, 80 if port is None else port, parts.path.rstrip("/"))
+    path = re.sub(r"(/api(/auctions)?|/docs)?/*$", "", parts.path, count=1)
+    return Target(f"http://{parts.netloc}{path}", parts.hostname, 80 if port is None else port, path)
 
 
 def resolve_target(argument: str | None, environment: Mapping[str, str] = os.environ) -> Target:

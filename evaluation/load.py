@@ -428,6 +428,12 @@ def _work(pipe, barrier, settings: LoadSettings, number: int, auction_ids: list[
         pipe.send(f"{type(error).__name__}: {error}")
 
 
+def refusal(response: Response) -> ExchangeError:
+    """The status and the beginning of the body, on one line."""
+    text = " ".join(response.body[:200].decode("utf-8", "replace").split())
+    return ExchangeError(f"status {response.status}", f"status {response.status}: {text}")
+
+
 def create_auctions(client: Client, run: str, count: int) -> list[str]:
     """Ids of new auctions without end. `ExchangeError` if the server does not create them."""
     ids = []
@@ -436,8 +442,7 @@ def create_auctions(client: Client, run: str, count: int) -> list[str]:
             "name": f"Benchmark {run} #{number}", "description": "Load of the benchmark",
             "starting_bid": STARTING_CENTS // 100}, f"{run}-create-{number}")
         if response.status != 201:
-            text = response.body[:200].decode("utf-8", "replace")
-            raise ExchangeError(f"status {response.status}", f"status {response.status}: {text}")
+            raise refusal(response)
         ids.append(auction_id_of(response.json()))
     return ids
 

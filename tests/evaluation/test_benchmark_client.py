@@ -58,7 +58,7 @@ class FakeGavel(ThreadingHTTPServer):
         with self.lock:
             if key in self.answers and "ignores keys" not in self.faults:
                 return self.answers[key]
-            answer = self.route(method, path, body)
+            answer = self.route(method, path.removeprefix("/<b>"), body)  # as of PUBLIC_URL
             if key and answer[0] != 503:
                 self.answers[key] = answer
             if path.endswith("/bid") and self.has("loses answers"):
@@ -72,7 +72,8 @@ class FakeGavel(ThreadingHTTPServer):
     def route(self, method: str, path: str, body: dict) -> tuple[int, dict]:
         if path == "/api/history":
             return 200, {"events": self.events}
-        if path == "/api/auctions" and method == "POST" and "creates nothing" not in self.faults:
+        is_full = "creates one auction" in self.faults and self.auctions
+        if path == "/api/auctions" and method == "POST" and not is_full:
             auction = {"id": str(1000 + len(self.auctions)), "status": "OPEN", "bids": [],
                        "current_bid": body["starting_bid"]}
             self.auctions[auction["id"]] = auction
@@ -172,7 +173,7 @@ class LoopMode(unittest.TestCase):
     def test_wrong_answers_fail(self):
         for fault, message in (("is busy", "Errors: 2 x status 503 to bid"),
                                ("forgets events", "10 of 15 events"),
-                               ("creates nothing", "Errors: 5 x status 404 to create")):
+                               ("creates one auction", "Errors: 4 x status 404 to create")):
             with self.subTest(fault), FakeGavel(fault) as server:
                 status, out, _ = run(server.url, "--iterations", "5")
                 self.assertEqual(status, 1)
@@ -278,8 +279,9 @@ class CommandLine(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder, FakeGavel() as server:
             page = Path(folder) / "<b>.html"
             status, out, _ = run(f"{server.url}/<b>", "--iterations", "2", "--html", str(page))
-            self.assertEqual(status, 1, out)  # nothing is there, below this path
-            self.assertNotIn("<b>http", page.read_text())
+            self.assertEqual(status, 0, out)
+            self.assertIn(f"{server.url}/&lt;b&gt;", page.read_text())
+            self.assertNotIn(f"{server.url}/<b>", page.read_text())
             status, out, _ = run(server.url, *SHORT_LOAD, "--html", str(page))
             self.assertEqual(status, 0, out)
             text = page.read_text()
