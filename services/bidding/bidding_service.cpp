@@ -38,6 +38,7 @@ double read_number(const nlohmann::json& object, const char* name) {
 bool has_bidder(const nlohmann::json& object) {
     const auto found = object.find("bidder");
     if (found == object.end() || found->is_null()) return false;
+    if (found->is_number()) return *found != 0;
     if (!found->is_string()) throw bad_request("bidder must be text");
     return !found->get_ref<const std::string&>().empty();
 }

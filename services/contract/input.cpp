@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
@@ -33,6 +34,14 @@ std::string read_required_text(const json& object, const char* name, std::size_t
             name, std::string(name) + " is longer than " + std::to_string(max_bytes) + " bytes");
     }
     return text;
+}
+
+// The Python platform also takes a number as a name, and treats 0 as a missing one.
+std::string read_text_or_number(const json& object, const char* name, std::size_t max_bytes) {
+    const json& value = field(object, name);
+    if (!value.is_number()) return read_required_text(object, name, max_bytes);
+    if (value == 0) throw AbsentValue(name, " is required");
+    return json_text(value);
 }
 
 Money checked(const MoneyReading& reading, const std::string& name, std::string_view path = {}) {
@@ -81,7 +90,7 @@ AbsentValue::AbsentValue(const std::string& field, const char* fault, std::strin
       field_(field) {}
 
 std::string read_name(const json& object) {
-    return read_required_text(object, "name", limits::max_name_bytes);
+    return read_text_or_number(object, "name", limits::max_name_bytes);
 }
 
 std::optional<std::string> read_description(const json& object) {
@@ -176,7 +185,7 @@ std::string read_bidder(const json& object) {
 
 std::string read_bidder(const json& object, const Caller& caller) {
     if (!caller.has_credential()) {
-        return read_required_text(object, "bidder", limits::max_bidder_bytes);
+        return read_text_or_number(object, "bidder", limits::max_bidder_bytes);
     }
     const json& value = field(object, "bidder");
     return value.is_null() || value == "" ? "" : read_bidder(object);

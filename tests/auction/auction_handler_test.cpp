@@ -63,7 +63,7 @@ TEST_CASE("refusals have the error texts of the recorded contract") {
         {auction + "/bid", bid_of("x", "0"), 400, R"({"error":"invalid bid"})"},
         {auction + "/bid", bid_of("x", "-3"), 400, R"({"error":"invalid bid"})"},
         {auction + "/bid", bid_of("x", "\"lots\""), 400, R"({"error":"amount must be numeric"})"},
-        {auction + "/bid", R"({"bidder":7,"amount":60})", 400,
+        {auction + "/bid", R"({"bidder":[7],"amount":60})", 400,
          R"({"error":"bidder must be text"})"},
         {auction + "/bid", bid_of("x", "60.00001"), 400,
          R"({"error":"amount has more than four decimals"})"},
@@ -156,7 +156,7 @@ TEST_CASE("a bulk answer has a result for each bid, also for malformed ones") {
         {"", "null", 400, "bidder is required"},
         {"x", R"("lots")", 400, "amount must be numeric"},
         {"x", "0", 400, "amount must be positive"},
-        {5, "[1]", 400, "bidder must be text"},
+        {5, "[1]", 400, "amount must be numeric"},
         {nullptr, "5", 400, "bidder is required"},
     };
     for (std::size_t i = 0; i < 9; ++i) {

@@ -63,7 +63,8 @@ TEST_CASE("/validate answers as the original did") {
         {R"({"amount":null})", 400, R"({"error":"amount must be numeric"})"},
         {R"({"amount":[60]})", 400, R"({"error":"amount must be numeric"})"},
         {R"({"amount":60,"current_bid":true})", 400, R"({"error":"current_bid must be numeric"})"},
-        {R"({"amount":60,"bidder":7})", 400, R"({"error":"bidder must be text"})"},
+        {R"({"amount":60,"bidder":7})", 200, R"({"ok":true,"message":"Bid accepted"})"},
+        {R"({"amount":60,"bidder":[7]})", 400, R"({"error":"bidder must be text"})"},
         {"[]", 400, R"({"error":"request body must be a JSON object"})"},
         {"{", 400, R"({"error":"request body is not valid JSON"})"},
     };

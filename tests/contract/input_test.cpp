@@ -237,8 +237,8 @@ TEST_CASE("a name is text, not empty, of 1,000 bytes at most") {
         {R"({"name":""})", "400 name is required"},
         {R"({"name":null})", "400 name is required"},
         {R"({"Name":"Laptop"})", "400 name is required"},
-        {R"({"name":5})", "400 name must be text"},
-        {R"({"name":0})", "400 name must be text"},
+        {R"({"name":5})", "\"5\""},
+        {R"({"name":0})", "400 name is required"},
         {R"({"name":true})", "400 name must be text"},
         {R"({"name":false})", "400 name must be text"},
         {R"({"name":["Laptop"]})", "400 name must be text"},
@@ -258,7 +258,7 @@ std::string read_required_bidder(const nlohmann::json& object) {
     return read_bidder(object, {});
 }
 
-TEST_CASE("a bidder is text, not empty, of 255 bytes at most") {
+TEST_CASE("a bidder is text or a number, not empty, of 255 bytes at most") {
     const InputRow rows[] = {
         {R"({"bidder":"alice"})", "\"alice\""},
         {R"({"bidder":"\u0007"})", "\"\a\""},
@@ -266,7 +266,9 @@ TEST_CASE("a bidder is text, not empty, of 255 bytes at most") {
         {R"({})", "400 bidder is required"},
         {R"({"bidder":""})", "400 bidder is required"},
         {R"({"bidder":null})", "400 bidder is required"},
-        {R"({"bidder":5})", "400 bidder must be text"},
+        {R"({"bidder":5})", "\"5\""},
+        {R"({"bidder":-7.5})", "\"-7.5\""},
+        {R"({"bidder":0.0})", "400 bidder is required"},
         {R"({"bidder":true})", "400 bidder must be text"},
         {R"({"bidder":["alice"]})", "400 bidder must be text"},
         {R"({"bidder":{"name":"alice"}})", "400 bidder must be text"},

@@ -141,7 +141,7 @@ class FieldErrors(Calls):
             "name": "Gala", "currency": "GBP",
             "fees": {"premium": [{"below": 100, "percent": 20}, {"percent": 101}]}})
         lamp = {"name": "Lamp", "starting_bid": 5}
-        results = self.ask("POST", "/auctions/bulk", {"auctions": [lamp, {**lamp, "name": 1}]})
+        results = self.ask("POST", "/auctions/bulk", {"auctions": [lamp, {**lamp, "name": [1]}]})
         self.assertEqual([one.get("param") for one in results["results"]],
                          [None, "auctions[1].name"])
 
@@ -252,14 +252,14 @@ class Persons(Calls):
                         number=ann.number, limit=70)
         self.ask("DELETE", f"/sales/{sale}/guests/{quote(ann.name)}", None, 204)
 
-    def test_digits_in_a_text_are_a_free_name_and_a_number_needs_a_credential(self) -> None:
+    def test_a_number_is_an_account_only_with_a_credential(self) -> None:
         [ann, bob] = people(self.gavel, 2)
         bid = f"/auctions/{self.gavel.create(starting_bid=1)['id']}/bid"
         placed = self.ask("POST", bid, {"bidder": str(ann.number), "amount": 5}, 200, {})
         self.assert_has(placed["auction"], highest_bidder=str(ann.number))
-        self.assertEqual(self.ask("POST", bid, {"bidder": ann.number, "amount": 6}, 400, {}),
-                         {"error": "bidder must be text"})
-        refusal = self.send("POST", bid, {"bidder": ann.number, "amount": 6}, bob.headers)
+        placed = self.ask("POST", bid, {"bidder": bob.number, "amount": 6}, 200, {})
+        self.assert_has(placed["auction"], highest_bidder=str(bob.number))
+        refusal = self.send("POST", bid, {"bidder": ann.number, "amount": 7}, bob.headers)
         self.assertEqual((refusal.status, refusal.code), (403, "other_account"))
 
     def test_a_bid_for_an_account_given_as_a_number_is_audited(self) -> None:
