@@ -186,7 +186,7 @@ wait_until_ready() {
 print_places() {
     local node
     echo "dashboard  $dashboard_url/"
-    echo "API        http://$local_address:${GATEWAY_PORT:-8000}/"
+    echo "API        http://$local_address:${GATEWAY_PORT:-8000}/docs"
     for node in "${nodes[@]}"; do
         echo "node $node     http://127.0.0.1:$(node_port "$node")/raft/status, process" \
             "${pid_of[node-$node]}, data in $DATA_DIR/node-$node"

@@ -6,6 +6,7 @@
 #include "common/http/json_request.h"
 #include "common/logging/logging.h"
 #include "services/contract/limits.h"
+#include "services/contract/quiet_start.h"
 
 namespace gavel {
 namespace {
@@ -15,6 +16,11 @@ constexpr std::int64_t max_backoff_ms = 500;
 // If the auction service's machine loses power, the follower notices it after the sum of both.
 constexpr std::int64_t wait_ms = 5'000;
 constexpr std::int64_t answer_slack_ms = 1'000;
+
+void warn_of_lost_feed(const std::string& service, const std::string& why) {
+    service_logger(service)->warn("cannot read the feed of the auction service, trying again: {}",
+                                  why);
+}
 
 }  // namespace
 
@@ -43,8 +49,21 @@ void FeedFollower::ask() {
 }
 
 void FeedFollower::on_result(ServiceResult result, bool is_book) {
-    if (!result.ok()) return lost_contact("the service cannot be reached");
     const int status = result.response.status;
+    const auto failure = [&]() -> std::string {
+        return result.ok() ? "the service answered with status " + std::to_string(status)
+                           : "the service cannot be reached";
+    };
+    const bool is_unavailable = !result.ok() || status == 503;
+    const auto has_read = [this] { return connected_ || head_ != 0; };
+    if (is_unavailable && !has_read() && !std::exchange(is_failure_logged_, true)) {
+        // The auction service may be starting too, so the warning waits.
+        scheduler_.call_after_ms(limits::quiet_start_ms,
+                                 lifetime_.guard([this, has_read, why = failure()] {
+                                     if (!has_read()) warn_of_lost_feed(service_, why);
+                                 }));
+    }
+    if (is_unavailable) return lost_contact(failure());
     reads_whole_feed_ |= is_book && (status == 204 || status == 404);
     try {
         if (status == 200 && is_book) {
@@ -68,7 +87,7 @@ void FeedFollower::on_result(ServiceResult result, bool is_book) {
             view_.restart("");
             ask_later();
         } else {
-            lost_contact("the service answered with status " + std::to_string(status));
+            lost_contact(failure());
         }
     } catch (const std::exception& error) {
         lost_contact(error.what());
@@ -158,11 +177,7 @@ void FeedFollower::ask_soon() {
 }
 
 void FeedFollower::lost_contact(const std::string& why) {
-    if (!is_failure_logged_) {
-        service_logger(service_)->warn(
-            "cannot read the feed of the auction service, trying again: {}", why);
-    }
-    is_failure_logged_ = true;
+    if (!std::exchange(is_failure_logged_, true)) warn_of_lost_feed(service_, why);
     connected_ = false;
     ask_later();
 }

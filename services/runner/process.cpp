@@ -138,6 +138,9 @@ Process::Process(Host& host, const Settings& settings, std::function<void(int)> 
         for (const ListedService& listed : listed_services()) make_listed_service(listed);
         if (settings_.runs(Service::bidding)) make_bidding_service();
         if (settings_.service == Service::raft_node) make_auction_node();
+        if (setup_parts_ && needs_election()) {
+            leader_wait_ = std::make_unique<LeaderWait>(loop_, auctions_client());
+        }
         if (setup_parts_) follow_house_settings();
         if (settings_.runs(Service::gateway)) make_gateway();
         if (settings_.runs(Service::frontend)) make_frontend();
@@ -412,6 +415,11 @@ bool Process::auctions_are_a_cluster() const {
     return auction_handler() == nullptr && settings_.auction_urls.size() > 1;
 }
 
+bool Process::needs_election() const {
+    if (!auction_node_) return auctions_are_a_cluster();
+    return settings_.auction_database.empty() && !auction_node_->is_alone();
+}
+
 ServiceClient& Process::auctions_client() {
     if (auction_node_) {
         clients_.push_back(std::make_unique<LocalAuctions>(host_, *auction_node_));
@@ -473,7 +481,8 @@ void Process::listen_to_services(const JSONRequestHandler& handler, std::uint16_
             .unix_us = [this] { return host_.wall_clock_us(); },
             .guard = service_guard_,
             .secrets = settings_.secrets,
-            .observe = std::move(observe)},
+            .observe = std::move(observe),
+            .is_starting = [this] { return leader_wait_ && leader_wait_->is_quiet(); }},
            std::move(report));
 }
 

@@ -25,6 +25,7 @@
 #include "services/gateway/gateway_service.h"
 #include "services/history/history_service.h"
 #include "services/node/auction_node.h"
+#include "services/runner/leader_wait.h"
 #include "services/runner/metrics_handler.h"
 #include "services/runner/service_table.h"
 #include "services/runner/settings.h"
@@ -100,6 +101,8 @@ class Process {
     const JSONRequestHandler* auction_handler() const;
     // The auction service has several nodes, none of them in this process.
     bool auctions_are_a_cluster() const;
+    // The auction service is a Raft group of several nodes, in this process or elsewhere.
+    bool needs_election() const;
     gateway::ClusterStatus::Nodes auction_nodes();
     gateway::GatewayService::Watched watched_parts();
     std::vector<std::string> plain_peers() const;
@@ -147,6 +150,7 @@ class Process {
     std::map<std::string, MadeService> listed_;  // by ListedService::name
     std::vector<Report> reports_without_port_;
     std::unique_ptr<bidding::BiddingService> bidding_;
+    std::unique_ptr<LeaderWait> leader_wait_;        // null without setup_parts_ or an election
     std::unique_ptr<HouseSettings> house_settings_;  // null without setup_parts_
     std::unique_ptr<SetupAgent> setup_agent_;        // likewise
     std::unique_ptr<SetupService> setup_;

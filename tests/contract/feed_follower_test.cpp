@@ -9,7 +9,9 @@
 
 #include "common/logging/logging.h"
 #include "services/contract/limits.h"
+#include "services/contract/quiet_start.h"
 #include "tests/support/fake_service_client.h"
+#include "tests/support/logged_lines.h"
 #include "tests/support/manual_scheduler.h"
 
 namespace gavel {
@@ -248,6 +250,31 @@ TEST_CASE("while the service is away it backs off up to half a second, then reco
     CHECK(f.auctions.waiting() == 1);
     f.auctions.fail(ServiceFailure::unreachable);
     CHECK(f.ms_until_next_request() == 20);
+}
+
+TEST_CASE("a follower warns of an unavailable service at once, except during its start") {
+    Fixture f;
+    configure_logging({.level = "warning"});
+    const auto warns = [&f](int status, std::int64_t then_ms) {
+        return !testing::logged_lines([&] {
+                    f.auctions.answer(status, "{}");
+                    f.scheduler.advance_ms(then_ms);
+                }).empty();
+    };
+    SUBCASE("the service stays unavailable") {
+        CHECK_FALSE(warns(503, limits::quiet_start_ms - 1));
+        CHECK(warns(503, 1));
+    }
+    SUBCASE("the service starts in time, and fails later") {
+        CHECK_FALSE(warns(503, 1'000));
+        f.answer(page("log", 3));
+        CHECK(testing::logged_lines([&f] { f.scheduler.advance_ms(limits::quiet_start_ms); }) ==
+              "");
+        CHECK(warns(503, 0));
+    }
+    SUBCASE("the service refuses the follower") {
+        CHECK(warns(403, 0));
+    }
 }
 
 TEST_CASE("an answer that is no page counts as a failure, and the view stays as it is") {

@@ -9,6 +9,7 @@
 #include "common/http/json_request_handler.h"
 #include "common/limits.h"
 #include "tests/gateway/fake_sink.h"
+#include "tests/support/logged_lines.h"
 
 namespace gavel {
 namespace {
@@ -30,7 +31,9 @@ struct Fixture {
                                [this](const JSONRequest& one) {
                                    return one.path().starts_with("/api/") ? limit
                                                                           : ClientLimit::none;
-                               }}};
+                               },
+                           .is_starting = [this] { return is_starting; }}};
+    bool is_starting = false;
     ClientLimit limit = ClientLimit::rate;
     Middleware::Exchange exchange;
     JSONRequest request;
@@ -103,6 +106,34 @@ TEST_CASE("the rate limit is for the routes that declare it, and in each of thei
         CHECK_FALSE(f.ask("/api/auctions"));
         CHECK_FALSE(f.finished().find("RateLimit"));
     }
+}
+
+TEST_CASE("leading slashes are merged before the rate limit, unless a proxy is in front") {
+    Fixture f;
+    CHECK_FALSE(f.ask("///api/auctions?q=a//b"));
+    CHECK(f.request.target() == "/api/auctions?q=a//b");
+    CHECK(f.ask("//api/auctions").value_or(Response()).status == 429);
+    f.ask("//");
+    CHECK(f.request.target() == "/");
+    for (const char* name : {"X-Forwarded-For", "Forwarded", "X-Real-IP"}) {
+        f.ask("//api/auctions", {{name, "192.168.1.5"}});
+        CHECK(f.request.target() == "//api/auctions");
+    }
+}
+
+TEST_CASE("during a start, only status 503 for another service is not logged as a failure") {
+    configure_logging({});
+    Fixture f;
+    const Headers service{{cluster_token_header, "of the cluster"}};
+    const auto is_logged = [&f](const Headers& headers, int status) {
+        f.ask("/feed", headers);
+        return !testing::logged_lines([&] { f.finished(JSONResponse::error(status, "")); }).empty();
+    };
+    CHECK(is_logged(service, 503));
+    f.is_starting = true;
+    CHECK_FALSE(is_logged(service, 503));
+    CHECK(is_logged(service, 500));
+    CHECK(is_logged({}, 503));
 }
 
 TEST_CASE("the account in an answer is for the rate limit and for services, not for clients") {

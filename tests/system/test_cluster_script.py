@@ -119,6 +119,20 @@ class ClusterScript(SystemTest):
         self.assertEqual(self.script.wait(limit_s(60)), 0)
         self.assertEqual(self.running_services(), {})
 
+    def test_a_start_has_one_line_about_the_wait_and_prints_addresses_that_answer(self):
+        for log in (self.data / "logs").glob("*.log"):
+            with self.subTest(log.name):
+                wait_for(lambda: "the cluster has a leader" in log.read_text(), 10, "a leader")
+                # On a busy machine, the first leader can be late, or be replaced.
+                start = re.split("the cluster has a leader|no node with a leader",
+                                 log.read_text())[0]
+                self.assertEqual(start.count("waiting for a leader"), 1)
+                self.assertNotRegex(start, "-> 503|cannot read the feed")
+        printed = re.findall(r"(?m)^(?:dashboard|API) +http://[\d.]+:(\d+)(\S+)",
+                             self.output.read_text())
+        self.assertEqual([call(int(port), "GET", path).status for port, path in printed],
+                         [200, 200])
+
     def test_it_keeps_names_passes_the_benchmark_and_is_backed_up_without_its_first_node(self):
         link = next(word for word in self.command("link").split() if "/#/in/" in word)
         signed_in = call(self.gateway, "POST", "/api/sign_in", {"link": link, "name": "Ann"})

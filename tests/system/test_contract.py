@@ -128,6 +128,36 @@ class Contract:
                           for result in answer.json["results"]],
                          [*bids, {"bidder": "", "amount": None}])
 
+    def test_a_number_is_a_name_and_the_base_url_may_end_with_a_slash(self):
+        gavel = self.platform(separate=self.separate)
+        for service in ("gateway", "frontend"):
+            created = gavel.call("POST", "//api/auctions", {"name": 1984, "starting_bid": 5},
+                                 service=service)
+            self.assert_answer(created, 201)
+            lot = f"//api/auctions/{created.json['auction']['id']}"
+            gavel.call("POST", f"{lot}/bid", {"bidder": 7, "amount": 6}, service=service)
+            gavel.call("POST", f"{lot}/bids/bulk", {"bids": [{"bidder": 8, "amount": 7}]},
+                       service=service)
+            auction = gavel.call("POST", f"{lot}/close", {}, service=service).json["auction"]
+            self.assertEqual((auction["name"], [bid["bidder"] for bid in auction["bids"]]),
+                             ("1984", ["7", "8"]))
+
+    def test_a_doubled_slash_gives_no_right(self):
+        gavel = self.platform(separate=self.separate)
+        proxied = {"X-Forwarded-For": "192.168.1.5"}
+        for service, method, path in (
+                ("gateway", "GET", "/api/accounts"), ("frontend", "POST", "/api/links"),
+                ("auction_service", "POST", "/two_phase/vote_request"),
+                ("history_service", "GET", "/backup")):
+            with self.subTest(path):
+                self.assertEqual([gavel.call(method, spelling, service=service).status
+                                  for spelling in (path, "/" + path)], [401, 401])
+        other_site = {"Origin": "https://other.example", "Sec-Fetch-Site": "cross-site"}
+        self.assert_answer(gavel.call("POST", "//api/auctions", {}, other_site), 403)
+        gavel = self.platform(separate=self.separate, environment={"TRUSTED_PROXIES": "127.0.0.1"})
+        self.assertEqual([gavel.call("GET", path, None, proxied, "frontend").status
+                          for path in ("/api/auctions", "//api/auctions")], [200, 404])
+
     def test_every_stream_has_two_events_for_each_change(self):
         gavel = self.platform(separate=self.separate)
         with StreamReader(gavel.ports["gateway"]) as direct, \

@@ -1,5 +1,6 @@
 #include "common/http/server/middleware.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -64,6 +65,13 @@ void add_prefix(Headers& headers, const std::string& prefix, const std::string& 
     }
 }
 
+// A client whose base URL ends with a slash asks for "//api/…". REQUIRES: no proxy is in front,
+// because its rules for "/api/…" may not have matched this spelling.
+void merge_leading_slashes(JSONRequest& request) {
+    const std::string& target = request.target();
+    request.set_target(target.substr(std::min(target.find_first_not_of('/'), target.size()) - 1));
+}
+
 Response preflight_response() {
     Response response = no_content();
     response.headers.set("Access-Control-Allow-Methods", "*");
@@ -76,6 +84,10 @@ Response preflight_response() {
 
 std::optional<Response> Middleware::begin(JSONRequest& request, Exchange& exchange,
                                           std::int64_t now_us) {
+    // First of all, so that each check sees the path that the router will see.
+    if (request.target().starts_with("//") && !parts_.guard.is_from_outside(request)) {
+        merge_leading_slashes(request);
+    }
     exchange.began_us = now_us;
     exchange.route->reset();
     request.note_route_in(exchange.route);
@@ -170,12 +182,14 @@ void Middleware::note_proxy(const JSONRequest& request) {
                   request.peer());
 }
 
-// Failures have a higher level than other requests, except health checks: they fail during each
-// start. In an outage all requests fail, so the lines of that level are limited.
+// Failures have a higher level than other requests, except health checks and early polls: they fail
+// during each start. In an outage all requests fail, so the lines of that level are limited.
 void Middleware::log(const Exchange& exchange, const std::string& request_id, int status,
                      std::int64_t now_us) {
     constexpr RateLimit limit{limits::logged_failures_per_second, limits::logged_failures_at_once};
-    const bool has_failed = status >= 500 && !is_health_check(exchange.path) &&
+    const bool is_early =
+        status == 503 && exchange.is_from_service && parts_.is_starting && parts_.is_starting();
+    const bool has_failed = status >= 500 && !is_early && !is_health_check(exchange.path) &&
                             failure_lines_.take(limit, now_us).allowed;
     const auto level = has_failed ? LogLevel::warn : LogLevel::debug;
     if (!logger_->should_log(level)) return;

@@ -64,6 +64,8 @@ class Middleware {
         std::function<ClientLimit(const JSONRequest&)> limit_of = {};
         // Sees each request once its caller is known, also one that is refused afterwards.
         std::function<void(const JSONRequest&)> observe = {};
+        // While it returns true, status 503 for another service is not logged as a failure.
+        std::function<bool()> is_starting = {};
     };
     // The state of one request between begin() and finish().
     struct Exchange {
