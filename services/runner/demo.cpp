@@ -172,9 +172,10 @@ class Filler {
 
 }  // namespace
 
-std::string fill(const GatewayClient& gateway, const Options& options) {
+std::optional<std::string> fill(const GatewayClient& gateway, const Options& options) {
     gateway.wait_until_ready();
     if (!gateway.call("GET", "/api/auctions?limit=1&bids=0").at("auctions").empty()) {
+        if (options.if_empty) return std::nullopt;
         throw std::runtime_error(
             "this installation has lots already, and the sample catalogue is only for an empty "
             "one: start it without the demo, or set DATA_DIR to a new folder");

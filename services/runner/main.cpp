@@ -23,6 +23,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <thread>
 #include <vector>
 
@@ -44,6 +45,7 @@
 #include "services/backup/stored_log.h"
 #include "services/compatibility/bidder_tokens.h"
 #include "services/contract/account.h"
+#include "services/contract/api/nearest_name.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/history/history_store.h"
 #include "services/runner/backups/backup_user.h"
@@ -87,7 +89,8 @@ nlohmann::json ask_gateway(const std::string& path, const nlohmann::json& body) 
 }
 
 // Runs the services only as long as they need to store the sample catalogue.
-std::string fill_stopped_installation(Settings settings, const demo::Options& options) {
+std::optional<std::string> fill_stopped_installation(Settings settings,
+                                                     const demo::Options& options) {
     struct stat folder {};
     if (::stat(settings.data_dir.c_str(), &folder) == 0 && folder.st_uid != ::geteuid()) {
         // The server could not open the files that this user creates.
@@ -104,7 +107,7 @@ std::string fill_stopped_installation(Settings settings, const demo::Options& op
     const Signals signals(host.event_loop(), stop);
     process.emplace(host, settings, [&host](int) { host.event_loop().stop(); });
     auto done = std::async(std::launch::async, [&] {
-        std::packaged_task<std::string()> fill(
+        std::packaged_task<std::optional<std::string>()> fill(
             [&] { return demo::fill(GatewayClient(settings), options); });
         fill();
         host.event_loop().post(stop);
@@ -117,14 +120,17 @@ std::string fill_stopped_installation(Settings settings, const demo::Options& op
 
 void fill_with_demo(const demo::Options& options) {
     Settings settings = Settings::read(Environment());
-    if (settings.has_all_data() && settings.raft.join_url.empty() &&
-        !GatewayClient(settings).answers()) {
-        std::cout << fill_stopped_installation(settings, options) << " in " << settings.data_dir
-                  << "; start the server to see them\n";
+    const bool is_stopped = settings.has_all_data() && settings.raft.join_url.empty() &&
+                            !GatewayClient(settings).answers();
+    if (!is_stopped) settings.read_secrets();
+    const auto created = is_stopped ? fill_stopped_installation(settings, options)
+                                    : demo::fill(GatewayClient(settings), options);
+    if (!created) {
+        std::cout << "this installation has lots already, so no samples were added\n";
+    } else if (is_stopped) {
+        std::cout << *created << " in " << settings.data_dir << "; start the server to see them\n";
     } else {
-        settings.read_secrets();
-        std::cout << demo::fill(GatewayClient(settings), options) << "; "
-                  << settings.start_lines().front() << "\n";
+        std::cout << *created << "; " << settings.start_lines().front() << "\n";
     }
 }
 
@@ -325,23 +331,45 @@ void export_to(const std::string& file, const std::string& log, bool is_public) 
     (file == "-" ? std::cerr : std::cout) << count << (is_public ? " auctions\n" : " entries\n");
 }
 
+// The help begins with this text. help2man makes a section of the manual page from "Examples:".
+constexpr const char* introduction =
+    R"(A distributed auction server. Without a command it runs all services, or the one that SERVICE names.
+
+Examples:
+  gavel                  run the server; its dashboard is at http://localhost:8080/
+  gavel demo             fill an empty installation with sample lots
+  gavel link             print a link that signs you in as an operator
+  gavel status           check the health of the running server
+  gavel backup saved     write a backup of it to the folder saved
+  gavel help backup      explain a command and its options
+)";
+
+// Explains that `word` is not a command, and names the most similar one; "" if it is a command.
+std::string check_command(const CLI::App& app, const std::string& word) {
+    std::vector<std::string_view> names;
+    for (const CLI::App* command : app.get_subcommands({})) names.emplace_back(command->get_name());
+    if (std::ranges::find(names, word) != names.end()) return "";
+    const std::string nearest(api::nearest_name(word, names));
+    return "there is no command \"" + word + '"' +
+           (nearest.empty() ? "" : " (did you mean gavel " + nearest + "?)");
+}
+
 // Runs the command that the arguments name.
 int run(std::vector<std::string> arguments) {
-    CLI::App app(
-        "A distributed auction server. Without a command it runs all services, or the one that "
-        "SERVICE names.",
-        "gavel");
+    CLI::App app(introduction, "gavel");
     app.set_help_flag("-h,--help", "print this text");
     app.set_version_flag("--version", version_text(),
                          "print the version, and that of the stored format");
     app.require_subcommand(0, 1);
     app.get_formatter()->column_width(25);
+    app.get_formatter()->label("SUBCOMMAND", "COMMAND");
     for (const char* noise : {"TEXT", "UINT", "REQUIRED"}) app.get_formatter()->label(noise, "");
 
     int status = 0;
     std::function<void()> run_command = [&status] { status = run_services(); };
+    const char* task = "";  // the help's heading for the commands that are added next
     const auto add = [&](const char* name, const char* description, const auto& command) {
-        CLI::App* const added = app.add_subcommand(name, description)->group("Commands");
+        CLI::App* const added = app.add_subcommand(name, description)->group(task);
         added->callback([&run_command, command] { run_command = command; });
         return added;
     };
@@ -362,24 +390,19 @@ int run(std::vector<std::string> arguments) {
     std::string bidder;
     std::string lifetime = "86400";
 
-    auto* command = add("probe", "check that a URL answers with status 2xx within 3 seconds",
-                        [&] { status = probe(url); });
-    command->add_option("URL", url)->required();
-
-    command = add("status", "print the verdict on health; exit with 0 (ok), 1 (degraded) or 2",
-                  [&] { status = print_status(std::cout, std::cerr); });
-    command->footer("It needs the settings of a running server, which may be on another machine.");
-
-    command = add("demo", "fill an installation that has no lots with a sample catalogue", [&] {
-        sample.now_s = wall_clock_us() / 1'000'000;
-        if (!wants_credits) return fill_with_demo(sample);
-        std::cout << demo::credits();
-    });
+    task = "Commands for getting started";
+    auto* command =
+        add("demo", "fill an installation that has no lots with a sample catalogue", [&] {
+            sample.now_s = wall_clock_us() / 1'000'000;
+            if (!wants_credits) return fill_with_demo(sample);
+            std::cout << demo::credits();
+        });
     command->add_option("--count", sample.count, "the number of lots; the 30 samples repeat")
         ->check(CLI::Range(1, 100'000).description(""))
         ->type_name("N");
     command->add_option("--language", sample.language, "of the lots' texts")
         ->check(CLI::IsMember({"en", "de"}));
+    command->add_flag("--if-empty", sample.if_empty, "succeed without a change if there are lots");
     command->add_flag("--credits", wants_credits, "only print the sources of the pictures");
     command->footer(
         "It needs the settings of the server. One that runs all services may be stopped.");
@@ -414,15 +437,30 @@ int run(std::vector<std::string> arguments) {
         ->needs("--acme-url")
         ->type_name("FILE");
 
-    bool upgrades = false;
-    command = add("allow-backups", "let the installed service write to a folder; needs root", [&] {
-        std::cout << (upgrades ? upgrade_allowed_backups() : allow_backups(folder) + "\n");
+    std::string topic;
+    command = add("help", "print this text, or explain a command", [&] {
+        // App::help() of `app` would explain the chosen command, which is `help`.
+        std::cout << (topic.empty() ? app.get_formatter()->make_help(&app, "gavel",
+                                                                     CLI::AppFormatMode::Normal)
+                                    : app.get_subcommand(topic)->help("gavel"));
     });
-    command->add_option("DIR", folder, "a new or empty folder, or one with a backup");
-    command->add_flag("--upgrade", upgrades,
-                      "convert what release 0.5 allowed; the package runs this");
-    command->require_option(1);
+    command->add_option("COMMAND", topic, "such as backup")->check([&app](const std::string& word) {
+        return check_command(app, word);
+    });
 
+    add("version", "print the version, and that of the stored format",
+        [] { std::cout << version_text() << "\n"; });
+
+    task = "Commands for checking a server";
+    command = add("status", "print the verdict on health; exit with 0 (ok), 1 (degraded) or 2",
+                  [&] { status = print_status(std::cout, std::cerr); });
+    command->footer("It needs the settings of a running server, which may be on another machine.");
+
+    command = add("probe", "check that a URL answers with status 2xx within 3 seconds",
+                  [&] { status = probe(url); });
+    command->add_option("URL", url)->required();
+
+    task = "Commands for auctions";
     command = add("token", "print a token that proves a bidder's name, with BIDDER_TOKEN_KEY",
                   [&] { print_token(bidder, lifetime); });
     command->add_option("NAME", bidder, "the bidder or seller")->required();
@@ -435,17 +473,18 @@ int run(std::vector<std::string> arguments) {
             std::map<std::string, std::int64_t>{{"s", 1}, {"m", 60}, {"h", 3'600}, {"d", 86'400}},
             CLI::AsNumberWithUnit::UNIT_REQUIRED));
 
-    MembersOptions members;
-    command = add("members", "list or change the members of a running cluster",
-                  [&] { std::cout << run_members_command(members); });
-    command->add_option("URL", members.url, "of any node, as in JOIN (the node of these settings)");
-    auto* const remove = command->add_option("--remove", members.remove, "remove this member");
-    auto* const lead = command->add_option("--lead", members.lead, "make this member the leader");
-    command->add_option("--add", members.add, "admit a node that waits with RAFT_JOIN")
-        ->excludes(remove->type_name("ID"), lead->type_name("ID")->excludes(remove))
-        ->type_name("ID=URL");
-    command->footer("It needs the cluster's secret: CLUSTER_TOKEN, or the DATA_DIR of a member.");
+    std::vector<std::string> receipts;
+    command = add("verify", "check the proof of an auction, and exit with 1 if it is wrong",
+                  [&] { status = verify(file, heads, receipts); });
+    command->add_option("FILE", file, "the proof, or - for standard input")->required();
+    command->add_option("--head", heads, "compare it with these published heads")
+        ->type_name("FILE");
+    command
+        ->add_option("--receipt", receipts, "compare it with this signed bid receipt; repeatable")
+        ->type_name("FILE")
+        ->allow_extra_args(false);
 
+    task = "Commands for backups";
     command = add("backup", "write a backup of a running server, or add to it what is new", [&] {
         const std::string done =
             verifies ? verify_folder_or_archive(folder)
@@ -488,12 +527,34 @@ int run(std::vector<std::string> arguments) {
         ->excludes("--wait");
     command->footer("It needs the settings of a node. docker compose run --rm restore runs it.");
 
+    bool upgrades = false;
+    command = add("allow-backups", "let the installed service write to a folder; needs root", [&] {
+        std::cout << (upgrades ? upgrade_allowed_backups() : allow_backups(folder) + "\n");
+    });
+    command->add_option("DIR", folder, "a new or empty folder, or one with a backup");
+    command->add_flag("--upgrade", upgrades,
+                      "convert what release 0.5 allowed; the package runs this");
+    command->require_option(1);
+
+    task = "Commands for a cluster";
+    MembersOptions members;
+    command = add("members", "list or change the members of a running cluster",
+                  [&] { std::cout << run_members_command(members); });
+    command->add_option("URL", members.url, "of any node, as in JOIN (the node of these settings)");
+    auto* const remove = command->add_option("--remove", members.remove, "remove this member");
+    auto* const lead = command->add_option("--lead", members.lead, "make this member the leader");
+    command->add_option("--add", members.add, "admit a node that waits with RAFT_JOIN")
+        ->excludes(remove->type_name("ID"), lead->type_name("ID")->excludes(remove))
+        ->type_name("ID=URL");
+    command->footer("It needs the cluster's secret: CLUSTER_TOKEN, or the DATA_DIR of a member.");
+
     bool replaces_log = false;
     command = add("rejoin", "let a node of RAFT_PEERS that lost its data return as a new member",
                   [&] { std::cout << rejoin_cluster(replaces_log) << "\n"; });
     command->add_flag("--replace", replaces_log, "set a damaged or outdated log aside");
     command->footer("It needs the settings of the stopped node, and a majority of running nodes.");
 
+    task = "Commands for the log of auctions";
     command = add("export", "write a log as JSON Lines, including secrets",
                   [&] { export_to(file, log, is_public); });
     command->add_option("LOG", log, "PATH or a value of AUCTION_LOG; a server may use it")
@@ -515,17 +576,6 @@ int run(std::vector<std::string> arguments) {
     command->add_option("LOG", log, "PATH or a value of AUCTION_LOG; a server may use it")
         ->required();
 
-    std::vector<std::string> receipts;
-    command = add("verify", "check the proof of an auction, and exit with 1 if it is wrong",
-                  [&] { status = verify(file, heads, receipts); });
-    command->add_option("FILE", file, "the proof, or - for standard input")->required();
-    command->add_option("--head", heads, "compare it with these published heads")
-        ->type_name("FILE");
-    command
-        ->add_option("--receipt", receipts, "compare it with this signed bid receipt; repeatable")
-        ->type_name("FILE")
-        ->allow_extra_args(false);
-
     app.footer(settings_help());  // after the commands, which would inherit it
 
     // Earlier versions had options instead of these two commands.
@@ -541,7 +591,9 @@ int run(std::vector<std::string> arguments) {
         }
     } catch (const CLI::ParseError& error) {
         if (error.get_exit_code() == 0) return app.exit(error);  // --help or --version
-        std::cerr << "gavel: " << without_passwords(error.what(), given) << "; see gavel ";
+        const bool is_unknown = app.get_subcommands().empty() && !given.back().starts_with('-');
+        const std::string fault = is_unknown ? check_command(app, given.back()) : error.what();
+        std::cerr << "gavel: " << without_passwords(fault, given) << "; see gavel ";
         for (const auto* chosen : app.get_subcommands()) std::cerr << chosen->get_name() << " ";
         std::cerr << "--help\n";
         return 2;

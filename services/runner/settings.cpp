@@ -33,25 +33,15 @@ namespace gavel {
 namespace {
 
 constexpr const char* fixed_settings_help =
-    R"(settings, as environment variables, with their defaults in parentheses; lines NAME=VALUE in
-/etc/gavel/gavel.conf set variables that the environment does not have:
+    R"(Environment:
+Settings are environment variables, with their defaults in parentheses. Lines NAME=VALUE in
+/etc/gavel/gavel.conf set variables that the environment does not have.
+
+Running a server:
   SERVICE                auction_service, bidding_service, history_service, accounts_service,
                          backup_service, gateway, frontend, or one of those that have a section
                          below (all in one process)
-  BIND_ADDRESS           address to listen on (127.0.0.1; 0.0.0.0 for one service and with JOIN)
-  FRONTEND_BIND_ADDRESS  the same for the dashboard's port alone ($BIND_ADDRESS)
   DATA_DIR               folder of the databases, and of the settings from the page Setup (data)
-  BACKUP_DIR             folder for scheduled backups, without SERVICE or for backup_service (none)
-  BACKUP_INTERVAL_SECONDS
-                         least time between two scheduled backups (15 with BACKUP_REPOSITORY, and
-                         while lots are about to end; else 3600)
-  BACKUP_REPOSITORY      restic repository for a copy of each scheduled backup, as in
-                         s3:https://HOST/BUCKET (none)
-  BACKUP_PASSWORD        encrypts that copy (none)
-  BACKUP_ACCESS_KEY_ID   access key of the S3 storage (none)
-  BACKUP_SECRET_ACCESS_KEY
-                         its secret key (none)
-  BACKUP_REGION          its region (none)
   AUCTION_LOG            sqlite:PATH, postgresql://USER:PASSWORD@HOST/DATABASE, or memory: to store
                          nothing (sqlite:$DATA_DIR/auction.db)
   STATIC_DIR             folder of the dashboard's files (the files in the executable)
@@ -59,24 +49,9 @@ constexpr const char* fixed_settings_help =
   LOG_FORMAT             text or json (text)
   SETTINGS_FILE          another file of settings (/etc/gavel/gavel.conf)
 
-ports:
-  GATEWAY_PORT           (8000)      AUCTION_SERVICE_PORT   (8001)
-  BIDDING_SERVICE_PORT   (8002)      HISTORY_SERVICE_PORT   (8003)
-  ACCOUNTS_SERVICE_PORT  (8005)      BACKUP_SERVICE_PORT    (8006)
-  FRONTEND_PORT          (8080)
-  GO_GATEWAY_PORT        additional port that serves the Go dialect only (none)
-
-limits:
-  SSE_MAX_SUBSCRIBERS    event streams at the same time (15000)
-  IMAGES_MAX_MB          size of all pictures of lots (4000)
-  RATE_LIMIT_PER_SECOND  requests of one account each second, or of one address without accounts
-                         (50 with accounts, else no limit)
-  RATE_LIMIT_BURST       requests at once ($RATE_LIMIT_PER_SECOND)
-
-access:
-  ACCESS                 accounts: only people with an account can bid; open: everybody can, from
-                         any address and under any name (accounts if PUBLIC_URL is on the Internet,
-                         else open for private networks)
+Addresses and proxies:
+  BIND_ADDRESS           address to listen on (127.0.0.1; 0.0.0.0 for one service and with JOIN)
+  FRONTEND_BIND_ADDRESS  the same for the dashboard's port alone ($BIND_ADDRESS)
   PUBLIC_URL             URL of the dashboard for browsers; it may have a path
                          (http://localhost:$FRONTEND_PORT)
   TRUSTED_PROXIES        addresses and networks of reverse proxies, separated by commas; their
@@ -85,12 +60,26 @@ access:
                          page Setup takes a private client for a browser on the server (none)
   CORS_ORIGINS           other sites whose pages may use the API, as in https://example.org,
                          separated by commas; to write they need a token (none)
-  SECRETS_DIR            folder of cluster.token, which the first start creates ($DATA_DIR)
-  CLUSTER_TOKEN          secret that all processes share (the content of cluster.token)
-  OTHER_CLUSTER_TOKEN    a second secret that is accepted while the first is replaced (none)
+
+Ports:
+  GATEWAY_PORT           (8000)      AUCTION_SERVICE_PORT   (8001)
+  BIDDING_SERVICE_PORT   (8002)      HISTORY_SERVICE_PORT   (8003)
+  ACCOUNTS_SERVICE_PORT  (8005)      BACKUP_SERVICE_PORT    (8006)
+  FRONTEND_PORT          (8080)
+  GO_GATEWAY_PORT        additional port that serves the Go dialect only (none)
+
+Access and signing in:
+  ACCESS                 accounts: only people with an account can bid; open: everybody can, from
+                         any address and under any name (accounts if PUBLIC_URL is on the Internet,
+                         else open for private networks)
   ADMIN_TOKEN            secret with the rights of an operator, for Authorization: Bearer (none)
   BIDDER_TOKEN_KEY       signs the tokens of gavel token; with open access, maximum bids, hidden
                          bids, retractions and sellers then need the token of their name (none)
+  OIDC_ISSUER            URL of an OpenID Connect provider at which people can sign in (none)
+  OIDC_CLIENT_ID         this server's name there (none)
+  OIDC_CLIENT_SECRET     its secret there (none)
+
+Mail, push messages and webhooks:
   MAIL_URL               server that sends sign-in links and mails about lots, as in
                          smtp://USER:PASSWORD@HOST:587?from=auction@example.org (none)
   MAIL_OAUTH_URL         token endpoint of OAuth 2.0; its tokens replace that PASSWORD (none)
@@ -102,13 +91,37 @@ access:
   MAIL_OAUTH_SCOPE       scope of the tokens (none)
   PUSH_CONTACT           mailto: or https: URL at which push services can reach the operator
                          ($PUBLIC_URL if it has https and a public name, else the sender of mails)
-  OIDC_ISSUER            URL of an OpenID Connect provider at which people can sign in (none)
-  OIDC_CLIENT_ID         this server's name there (none)
-  OIDC_CLIENT_SECRET     its secret there (none)
+  WEBHOOK_ALLOW_PRIVATE  1: webhooks may have addresses in private networks (0)
+
+Card payments:
   STRIPE_SECRET_KEY      lets guests pay by card; the same on all auction nodes (none)
   STRIPE_WEBHOOK_SECRET  signing secret of Stripe's messages to /api/stripe/webhook (none)
   STRIPE_URL             another server for Stripe's API, for tests (https://api.stripe.com)
-  WEBHOOK_ALLOW_PRIVATE  1: webhooks may have addresses in private networks (0)
+
+Backups:
+  BACKUP_DIR             folder for scheduled backups, without SERVICE or for backup_service (none)
+  BACKUP_INTERVAL_SECONDS
+                         least time between two scheduled backups (15 with BACKUP_REPOSITORY, and
+                         while lots are about to end; else 3600)
+  BACKUP_REPOSITORY      restic repository for a copy of each scheduled backup, as in
+                         s3:https://HOST/BUCKET (none)
+  BACKUP_PASSWORD        encrypts that copy (none)
+  BACKUP_ACCESS_KEY_ID   access key of the S3 storage (none)
+  BACKUP_SECRET_ACCESS_KEY
+                         its secret key (none)
+  BACKUP_REGION          its region (none)
+
+Limits:
+  SSE_MAX_SUBSCRIBERS    event streams at the same time (15000)
+  IMAGES_MAX_MB          size of all pictures of lots (4000)
+  RATE_LIMIT_PER_SECOND  requests of one account each second, or of one address without accounts
+                         (50 with accounts, else no limit)
+  RATE_LIMIT_BURST       requests at once ($RATE_LIMIT_PER_SECOND)
+
+The secret of an installation:
+  SECRETS_DIR            folder of cluster.token, which the first start creates ($DATA_DIR)
+  CLUSTER_TOKEN          secret that all processes share (the content of cluster.token)
+  OTHER_CLUSTER_TOKEN    a second secret that is accepted while the first is replaced (none)
 
 URLs of the other services, for a process that runs one service:
   AUCTION_SERVICE_URL    URLs of the nodes, separated by commas (http://auction_service:8001)
@@ -120,7 +133,7 @@ URLs of the other services, for a process that runs one service:
   COORDINATOR_URL        URLs of coordinators, separated by commas; with them, auctions are created
                          and closed by two-phase commit (none)
 
-cluster:
+Running a cluster:
   JOIN                   URL of a running node, http://HOST:8001; this node joins its cluster (none)
   CLUSTER_TLS            TLS between machines, with a key from CLUSTER_TOKEN: off, prefer (plain
                          only with a peer that has no TLS) or require (prefer)
@@ -771,9 +784,8 @@ std::vector<std::string> Settings::start_lines() const {
                               : "http://" + (is_localhost ? "localhost:" + std::to_string(port)
                                                           : local.authority());
     };
-    return {
-        "the dashboard is at " + (has_public_url ? public_url : local_dashboard_url()) + "/",
-        "the API is at " + url(gateway_port) + "/api, described at " + url(gateway_port) + "/docs"};
+    return {"the dashboard is at " + (has_public_url ? public_url : local_dashboard_url()) + "/",
+            "the API is described at " + url(gateway_port) + "/docs"};
 }
 
 std::vector<std::string> Settings::public_peers() const {

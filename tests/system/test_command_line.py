@@ -59,6 +59,24 @@ class Options(CommandLineTest):
                 self.assertIn(f"gavel {command} [OPTIONS]", ended.stdout)
                 self.assertNotIn("LOG_LEVEL", ended.stdout, "only gavel --help lists the settings")
 
+    def test_help_and_version_are_commands_too(self):
+        for command, option in ((("help",), ("--help",)), (("version",), ("--version",)),
+                                (("help", "backup"), ("backup", "--help"))):
+            ended = run_gavel(*command)
+            self.assertEqual((ended.status, ended.stdout), (0, run_gavel(*option).stdout))
+
+    def test_a_misspelt_command_gets_a_hint(self):
+        for arguments in (("stauts",), ("help", "stauts"), ("stauts", "--quiet")):
+            self.assert_refused(run_gavel(*arguments), "did you mean gavel status?", status=2)
+        self.assertEqual(run_gavel("frobnicate").stderr,
+                         'gavel: there is no command "frobnicate"; see gavel --help\n')
+
+    def test_the_help_begins_with_examples_and_is_grouped_by_task(self):
+        sections = dict(re.findall(r"(?m)^(\S.*):\n((?:  .*\n)+)", run_gavel("--help").stdout))
+        self.assertEqual(next(iter(sections)), "Examples")
+        self.assertIn("  restore ", sections["Commands for backups"])
+        self.assertIn("  BACKUP_DIR ", sections["Backups"])
+
     def test_the_version_names_the_release_and_the_format(self):
         format_version = self.platform().call("POST", "/clock", {}, CLUSTER, "auction_service")
         self.assertEqual(run_gavel("--version").stdout,

@@ -3,6 +3,7 @@
 
 import json
 import os
+import re
 import unittest
 
 from harness.accounts import ACCOUNTS, sign_in
@@ -74,6 +75,13 @@ class Demo(SystemTest):
         self.assertIn("has lots already", self.demo(gavel, status=1))
         self.assert_catalogue(gavel.start())
 
+    def test_the_demo_line_of_the_run_script_succeeds_twice(self):
+        [options] = re.findall(r'gavel" demo(.*)', (ROOT / "scripts/run").read_text())
+        gavel = self.unstarted_platform()
+        self.assertIn("created 30 sample lots", self.demo(gavel, *options.split()))
+        self.assertIn("no samples were added", self.demo(gavel, *options.split()))
+        self.assert_catalogue(gavel.start())
+
     def test_with_accounts_each_bidder_gets_one(self):
         gavel = self.platform(separate=True, coordinators=1, environment=ACCOUNTS)
         self.demo(gavel, SERVICE="gateway")
@@ -132,7 +140,8 @@ class Start(SystemTest):
                           for name in ("frontend", "gateway"))
         lines = self.last_lines(gavel)
         self.assertRegex(lines[0], f"the dashboard is at {dashboard}/$")
-        self.assertRegex(lines[1], f"the API is at {api}/api, described at {api}/docs$")
+        self.assertRegex(lines[1], f"the API is described at {api}/docs$")
+        self.assert_answer(gavel.call("GET", "/docs"), 200)
         self.assertRegex(lines[2], rf"operator: {dashboard}/#/in/\S+ \(works once")
         sign_in(gavel, lines[2].split("operator: ")[1].split()[0], "Ann")
         gavel.restart()
@@ -146,7 +155,7 @@ class Start(SystemTest):
         gavel = self.platform(environment={"LOG_FORMAT": "json", "PUBLIC_URL": url})
         dashboard, api, operator = (json.loads(line)["message"] for line in self.last_lines(gavel))
         self.assertEqual(dashboard, f"the dashboard is at {url}/")
-        self.assertEqual(api, f"the API is at {url}/api, described at {url}/docs")
+        self.assertEqual(api, f"the API is described at {url}/docs")
         self.assertIn(f"operator: {url}/#/in/", operator)
 
 

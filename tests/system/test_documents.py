@@ -246,7 +246,7 @@ class Help(unittest.TestCase):
         self.assertEqual(set(re.findall(r"`([A-Z_]+)`", self.first_column)), listed)
 
     def test_the_manual_has_the_commands_of_the_help(self) -> None:
-        section = self.help.partition("Commands:\n")[2].partition("\n\n")[0]
+        section = "".join(re.findall(r"^Commands .*:\n((?:  .*\n)+)", self.help, re.MULTILINE))
         listed = set(re.findall(r"^  ([a-z-]+) ", section, re.MULTILINE))
         self.assertIn("backup", listed)
         self.assertEqual(set(re.findall(r"`gavel ([a-z][a-z-]*)", self.first_column)), listed)
