@@ -11,8 +11,14 @@
 
 namespace gavel::auction {
 
-// The auction service with its log in memory (AUCTION_LOG=memory:): all auctions are lost when the
-// process ends. Loop thread only; borrows the host.
+// This is only the variant of the auction service with its log in memory (AUCTION_LOG=memory:): all
+// auctions are lost when the process ends. The service that normally runs is AuctionNode, in
+// services/node/auction_node.h, whose log is replicated by Raft or stored in PostgreSQL.
+//
+// Both connect the same parts. To follow a bid, read api/resources/bids_handler.cpp (the route),
+// house/auction_house.h (the order of commands) and book/auction_book.h (the state).
+//
+// Loop thread only; borrows the host.
 class AuctionService {
   public:
     explicit AuctionService(Host& host, AccessMode mode = AccessMode::open,
