@@ -1,5 +1,7 @@
 #include "common/storage/exclusive_database.h"
 
+#include <sqlite3.h>
+
 #include <stdexcept>
 #include <utility>
 
@@ -29,6 +31,7 @@ FileLock::FileLock(const std::string& path) : file_(open_lock(path)) {
         // The transaction has no writes, so the file stays empty.
         file_.execute("PRAGMA busy_timeout=0; PRAGMA journal_mode=OFF; BEGIN EXCLUSIVE");
     } catch (const StorageError&) {
+        if ((sqlite3_errcode(file_.handle()) & 0xff) != SQLITE_BUSY) throw;
         throw LockHeld(path +
                        " is locked: another process is using this data; stop it, "
                        "or choose another DATA_DIR");

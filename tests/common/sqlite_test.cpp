@@ -213,7 +213,7 @@ TEST_CASE("a transaction that is not committed is rolled back") {
     CHECK(count_rows(database) == 2);
 }
 
-TEST_CASE("a lock that is held and one that cannot be created throw different errors") {
+TEST_CASE("a lock that is held and one that cannot be used throw different errors") {
     const TemporaryDirectory folder;
     const auto attempt = [&folder](const std::string& name) -> std::string {
         try {
@@ -230,6 +230,8 @@ TEST_CASE("a lock that is held and one that cannot be created throw different er
     first.reset();
     CHECK(attempt("lock") == "taken");
     CHECK(attempt("missing/lock") == "failed");
+    folder.write("overwritten", std::string(4'096, 'x'));
+    CHECK(attempt("overwritten") == "failed");
 }
 
 }  // namespace
