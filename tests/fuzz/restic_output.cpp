@@ -7,6 +7,7 @@
 #include <string>
 
 #include "services/runner/off_site/off_site_error.h"
+#include "services/runner/off_site/retention.h"
 #include "services/runner/off_site/snapshots.h"
 #include "tests/fuzz/require.h"
 

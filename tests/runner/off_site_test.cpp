@@ -7,7 +7,9 @@
 #include "common/base/json.h"
 #include "services/backup/backup_folder.h"
 #include "services/runner/off_site/off_site_error.h"
+#include "services/runner/off_site/retention.h"
 #include "services/runner/off_site/snapshots.h"
+#include "services/runner/restore/retries.h"
 
 namespace gavel::off_site {
 namespace {
@@ -102,23 +104,32 @@ TEST_CASE("off-site: another house has its own end, and never expires") {
 }
 
 TEST_CASE("off-site: all stay for an hour, hourly ones for two days, and daily ones for 30") {
-    const Snapshots all{original("too old", noon_s - 30 * day_s - 1, 1),
-                        original("daily", noon_s - 29 * day_s, 2),
-                        original("same day", noon_s - 49 * hour_s, 3),
-                        original("hourly 1", noon_s - 48 * hour_s, 4),
-                        original("hourly 2", noon_s - 47 * hour_s, 5),
-                        original("same hour", noon_s - hour_s - 2, 6),
-                        original("hourly 3", noon_s - hour_s - 1, 7),
-                        original("recent 1", noon_s - hour_s, 8),
-                        original("recent 2", noon_s - 1, 9)};
+    Snapshots all{original("too old", noon_s - 30 * day_s - 1, 1),
+                  original("daily", noon_s - 29 * day_s, 2),
+                  original("same day", noon_s - 49 * hour_s, 3),
+                  original("hourly 1", noon_s - 48 * hour_s, 4),
+                  original("hourly 2", noon_s - 47 * hour_s, 5),
+                  original("same hour", noon_s - hour_s - 2, 6),
+                  original("hourly 3", noon_s - hour_s - 1, 7),
+                  original("recent 1", noon_s - hour_s, 8),
+                  original("recent 2", noon_s - 1, 9)};
+    // The server has run all the time.
+    all.push_back(original("yesterday", noon_s - day_s, 5));
+    for (int days = 3; days < 29; ++days) {
+        all.push_back(original("daily", noon_s - days * day_s, 2));
+    }
     CHECK(expired_ids(all, "house", noon_s) == Ids{"too old", "same day", "same hour"});
-    CHECK(expired_ids(all, "house", 0).empty());  // the clock was reset
+    CHECK(expired_ids(all, "house", 0) == Ids{"same day", "same hour"});  // the clock was reset
 }
 
 TEST_CASE("off-site: a generation's last snapshot stays for 30 days, and the house's for ever") {
-    const Snapshots all{original("a1", 100, 9), original("a2", 200, 90), successor("b1", 600, 12)};
+    Snapshots all{original("a1", 100, 9), original("a2", 200, 90), successor("b1", 600, 12)};
+    CHECK(expired_ids(all, "house", 34 * day_s) == Ids{"a1", "a2"});
+    for (std::uint64_t day = 1; day <= 30; ++day) {
+        all.push_back(successor("daily", static_cast<std::int64_t>(day) * day_s, 12 + day));
+    }
     CHECK(expired_ids(all, "house", 30 * day_s) == Ids{"a1"});
-    CHECK(expired_ids(all, "house", 31 * day_s) == Ids{"a1", "a2"});
+    CHECK(expired_ids(all, "house", 31 * day_s) == Ids{"a1", "a2", "b1"});
 }
 
 TEST_CASE("off-site: a copy has the earlier logs, but only the current personal records") {

@@ -177,7 +177,8 @@ class OneProcess(OffSiteTest):
         wait_copied(gavel)
         gavel.stop()
         folder, record = gavel.data_dir / "off-site-backup", gavel.data_dir / "off-site.json"
-        expired = self.repository.add_snapshot(folder, time.time() - 40 * DAY_S)
+        self.repository.run("forget", *self.repository.ids())  # the next one is the oldest
+        expired = self.repository.add_snapshot(folder, time.time() - 34 * DAY_S)
         [picture] = (folder / "images").iterdir()
         picture.write_bytes(b"damaged")
         long_ago = int(time.time()) - 8 * DAY_S

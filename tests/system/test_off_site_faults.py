@@ -109,6 +109,21 @@ class InFolder(FaultsTest):
         self.copy(gavel, "A")
         self.assertEqual(self.repository.ids("locks"), set())
 
+    def test_a_clock_that_has_jumped_ahead_removes_no_snapshot_even_after_a_restart(self) -> None:
+        gavel = self.platform()
+        # The present is 40 days ahead of these, and of the last clean-up.
+        earlier = {self.add_snapshot(gavel, lot, time.time() - days * DAY_S)
+                   for lot, days in (("A", 41), ("B", 40))}
+        gavel.one.environment |= self.repository.settings
+        gavel.restart()
+        self.copy(gavel, "C")
+        gavel.stop()
+        record = gavel.data_dir / "off-site.json"
+        record.write_text(json.dumps(json.loads(record.read_text()) | {"cleaned_at": 1}))
+        gavel.start()
+        wait_for(lambda: CLEANED in gavel.one.log(), 120, "the clean-up succeeds")
+        self.assertLessEqual(earlier, {snapshot[:8] for snapshot in self.repository.ids()})
+
     @extended
     def test_an_incomplete_snapshot_is_forgotten_and_a_lost_repository_is_reported(self) -> None:
         gavel = self.house(PATH=self.wrap_restic())
@@ -176,10 +191,11 @@ class InBucket(FaultsTest):
     def test_a_killed_clean_up_is_completed_by_the_next_one(self) -> None:
         gavel = self.house(PATH=self.wrap_restic())
         self.copy(gavel, "A")
+        self.repository.run("forget", *self.repository.ids())  # the next one is the oldest
         self.saved.mkdir()
         (self.saved / "name").write_text("an erased name")
         blob = f"data {hashlib.sha256(b'an erased name').hexdigest()}"
-        expired = self.add_snapshot(gavel, "B", time.time() - 31 * DAY_S)
+        expired = self.add_snapshot(gavel, "B", time.time() - 34 * DAY_S)
         shutil.rmtree(self.saved)
         other = self.platform()
         foreign = {self.add_snapshot(other, lot) for lot in "XY"}

@@ -70,7 +70,7 @@ OffSiteSchedule::OffSiteSchedule(Host& host, std::string data_dir, Alarm alarm)
       data_dir_(std::move(data_dir)),
       alarm_(std::move(alarm)),
       has_own_folder_(::access(own_folder().c_str(), F_OK) == 0),
-      own_folder_needed_s_(now_s()) {
+      own_folder_needed_us_(host.loop().now_us()) {
     // A killed trial restore has left this folder, with names that may be erased later.
     const std::string scratch = off_site::Repository::trial_folder(data_dir_);
     if (::access(scratch.c_str(), F_OK) == 0) remove_own_backup(scratch);
@@ -86,8 +86,10 @@ void OffSiteSchedule::follow_settings(const OffSiteSettings& settings, bool is_r
 
     // A folder that is no longer updated would keep erased names. It stays for a while, because
     // this machine may soon lead again.
-    if (is_active() && copied_folder_ == own_folder()) own_folder_needed_s_ = now_s();
-    const bool is_unused = has_passed(limits::unused_backup_seconds, own_folder_needed_s_, now_s());
+    const std::int64_t steady_us = host_.loop().now_us();
+    if (is_active() && copied_folder_ == own_folder()) own_folder_needed_us_ = steady_us;
+    const bool is_unused =
+        steady_us - own_folder_needed_us_ >= limits::unused_backup_seconds * 1'000'000;
     if ((is_turned_off || is_unused) && std::exchange(has_own_folder_, false)) {
         static_cast<void>(writer().submit([folder = own_folder()] { remove_own_backup(folder); }));
     }

@@ -89,8 +89,8 @@ class OffSiteSchedule {
     std::int64_t listed_s_ = 0;
 
     bool has_own_folder_;
-    std::int64_t own_folder_needed_s_;
-    std::string copied_folder_;  // of the last copy
+    std::int64_t own_folder_needed_us_;  // on the steady clock
+    std::string copied_folder_;          // of the last copy
 
     bool is_requested_ = false;
     Work work_ = Work::none;  // of writer_

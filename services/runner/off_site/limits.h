@@ -10,8 +10,16 @@ namespace gavel::limits {
 inline constexpr std::int64_t keep_all_snapshots_seconds = 3'600;
 inline constexpr std::int64_t keep_hourly_snapshots_seconds = 2 * 86'400;
 inline constexpr std::int64_t keep_daily_snapshots_seconds = 30 * 86'400;
+// A running server copies daily, so a longer gap is an outage, or a jump of the clock.
+inline constexpr std::int64_t snapshot_gap_seconds = 30 * 3'600;
+inline constexpr std::int64_t gap_doubted_seconds = 3 * 86'400;
+// An erased name leaves the repository within this time. Clean-ups can be 30 hours apart, so no
+// doubt keeps a snapshot beyond the second one.
+inline constexpr std::int64_t erasure_seconds = 35 * 86'400;
+inline constexpr std::int64_t keep_doubted_snapshots_seconds = 33 * 86'400;
 inline constexpr std::size_t snapshots_forgotten_at_once = 1'000;  // their ids are arguments
 inline constexpr std::size_t max_snapshots_tried = 20;             // by a restore, which then fails
+inline constexpr std::array restore_pauses_seconds{2, 4, 8, 16};   // between the attempts of a step
 
 // restic is stopped if it neither transfers these bytes nor uses this CPU time for a while.
 inline constexpr std::int64_t restic_progress_bytes = 2'000;

@@ -14,6 +14,7 @@
 #include "services/backup/backup_folder.h"
 #include "services/runner/off_site/key_file.h"
 #include "services/runner/off_site/limits.h"
+#include "services/runner/off_site/retention.h"
 #include "services/runner/programs.h"
 
 namespace gavel::off_site {

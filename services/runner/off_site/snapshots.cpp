@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <ctime>
 #include <iterator>
-#include <map>
-#include <set>
 #include <tuple>
 #include <utility>
 
@@ -12,7 +10,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "services/backup/backup_folder.h"
-#include "services/runner/off_site/limits.h"
 
 namespace gavel::off_site {
 namespace {
@@ -87,19 +84,6 @@ bool is_end(const Snapshot& last, const Snapshots& last_ones) {
     return !has_successor || went_on;
 }
 
-// The last snapshot of each generation in each period of this length; 0: in all time.
-Snapshots last_of_each(const Snapshots& all, std::int64_t period_s) {
-    std::map<std::tuple<std::string, Generations, std::int64_t>, const Snapshot*> groups;
-    for (const Snapshot& one : all) {
-        const Snapshot*& last =
-            groups[{one.log_id, one.generations, period_s == 0 ? 0 : one.time_s / period_s}];
-        if (last == nullptr || is_shorter(*last, one)) last = &one;
-    }
-    Snapshots found;
-    for (const auto& [group, last] : groups) found.push_back(*last);
-    return found;
-}
-
 std::string time_in_words(const Snapshot& snapshot) {
     return utc_text(snapshot.time_s, "%Y-%m-%dT%H:%M:%SZ");
 }
@@ -147,6 +131,20 @@ Snapshots of_house(Snapshots all, const std::string& log_id) {
     return all;
 }
 
+Snapshots last_of_each(Snapshots all, std::int64_t period_s) {
+    std::ranges::sort(all, [](const Snapshot& one, const Snapshot& other) {
+        const auto chain = std::tie(one.log_id, one.generations);
+        const auto other_chain = std::tie(other.log_id, other.generations);
+        return chain == other_chain ? is_shorter(one, other) : chain < other_chain;
+    });
+    const auto is_same_period = [period_s](const Snapshot& one, const Snapshot& other) {
+        return one.log_id == other.log_id && one.generations == other.generations &&
+               (period_s == 0 || one.time_s / period_s == other.time_s / period_s);
+    };
+    all.erase(all.begin(), std::unique(all.rbegin(), all.rend(), is_same_period).base());
+    return all;
+}
+
 Snapshots ends_of(const Snapshots& all) {
     const Snapshots last_ones = last_of_each(all, 0);
     Snapshots ends;
@@ -174,27 +172,6 @@ Snapshots history_of(const Snapshot& end, const Snapshots& all) {
     });
     std::sort(history.rbegin(), history.rend(), is_shorter);
     return history;
-}
-
-// Each generation has its own hourly and daily snapshots, so its last one is always among them.
-std::vector<std::string> expired_ids(const Snapshots& all, const std::string& log_id,
-                                     std::int64_t now_s) {
-    const Snapshots own = of_house(all, log_id);
-    if (own.empty()) return {};
-    std::set<std::string> kept{ends_of(own).front().id};
-    const auto keep = [&kept, now_s](const Snapshots& some, std::int64_t for_s) {
-        for (const Snapshot& one : some) {
-            if (now_s - one.time_s <= for_s) kept.insert(one.id);
-        }
-    };
-    keep(own, limits::keep_all_snapshots_seconds);
-    keep(last_of_each(own, 3'600), limits::keep_hourly_snapshots_seconds);
-    keep(last_of_each(own, 86'400), limits::keep_daily_snapshots_seconds);
-    std::vector<std::string> expired;
-    for (const Snapshot& one : own) {
-        if (!kept.contains(one.id)) expired.push_back(one.id);
-    }
-    return expired;
 }
 
 std::string in_words(const Snapshot& snapshot) {

@@ -35,6 +35,10 @@ std::optional<std::int64_t> parse_time(std::string_view text);
 
 Snapshots of_house(Snapshots all, const std::string& log_id);
 
+// The last snapshot of each generation in each period of this length; 0: in all time. A period to
+// which the clock has returned counts again.
+Snapshots last_of_each(Snapshots all, std::int64_t period_s);
+
 // The snapshots that nothing supersedes, the latest first. There are several if chains fork, if a
 // generation went on after its successor began, or if they belong to several houses.
 Snapshots ends_of(const Snapshots& all);
@@ -42,10 +46,6 @@ Snapshots ends_of(const Snapshots& all);
 std::string conflict_in(const Snapshots& all);
 // `end`, and then the snapshots whose log is a beginning of its log, the longest first.
 Snapshots history_of(const Snapshot& end, const Snapshots& all);
-
-// The ids of the snapshots of this house that are no longer kept.
-std::vector<std::string> expired_ids(const Snapshots& all, const std::string& log_id,
-                                     std::int64_t now_s);
 
 // "the snapshot 1a2b3c4d of 2026-05-16T22:30:00Z with 5120 log entries"
 std::string in_words(const Snapshot& snapshot);
