@@ -107,6 +107,8 @@ MACHINE_HOMES = (
     "services/runner/package/",
     # The time limits of other programs, which the simulator never runs.
     "services/runner/programs.cpp", "services/runner/off_site/restic.cpp",
+    # The countdown of a question in a terminal.
+    "services/runner/restore/terminal.cpp",
 )
 
 # Where a raw `new` is right: path and the text that follows `new`.

@@ -4,7 +4,6 @@
 #include <filesystem>
 #include <optional>
 #include <stdexcept>
-#include <system_error>
 #include <tuple>
 #include <vector>
 
@@ -16,9 +15,11 @@ namespace {
 std::vector<std::string> unfinished_files(const BackupFolder& folder, const Backup& backup) {
     std::vector<std::string> names;
     const auto look_at = [&](const BackupFile& file) {
-        std::error_code missing;
-        const auto bytes = std::filesystem::file_size(folder.path_of(file.name), missing);
-        if (missing || bytes < file.bytes) names.push_back(file.name);
+        // Both calls throw for an error of the disk, which does not mean that the file is missing.
+        const std::string path = folder.path_of(file.name);
+        if (!std::filesystem::exists(path) || std::filesystem::file_size(path) < file.bytes) {
+            names.push_back(file.name);
+        }
     };
     for (const auto& file : backup.log) look_at(file);
     for (const auto& [role, file] : backup.copies) look_at(file);

@@ -21,7 +21,8 @@ struct BackupChoice {
 
 // Compares only the lengths of files. A file with the right length and the wrong content is not the
 // result of an interruption, so check_backup() refuses it. Never chooses a subfolder, which may be
-// months old. Throws std::runtime_error if the folder has no list, or backup.json was altered.
+// months old. Throws BackupDamaged if the folder has no list, or backup.json was altered, and
+// another std::runtime_error if a file cannot be read.
 BackupChoice choose_backup(const BackupFolder& folder);
 
 }  // namespace gavel

@@ -154,8 +154,8 @@ bool BackupFolder::has_truncated_list() const {
 
 std::vector<Backup> BackupFolder::read_numbered_lists() const {
     std::set<std::uint64_t> numbers;
-    std::error_code no_folder;
-    for (const auto& file : std::filesystem::directory_iterator(path_, no_folder)) {
+    if (!std::filesystem::is_directory(path_)) return {};
+    for (const auto& file : std::filesystem::directory_iterator(path_)) {
         const std::string name = file.path().filename().string();
         if (!name.starts_with(numbered_list_prefix)) continue;
         std::uint64_t number = 0;
@@ -170,7 +170,7 @@ std::vector<Backup> BackupFolder::read_numbered_lists() const {
             if (auto backup = read_list(numbered_list_name(number))) {
                 backups.push_back(std::move(*backup));
             }
-        } catch (const std::runtime_error&) {
+        } catch (const BackupDamaged&) {
             // A copy may have been interrupted in this file.
         }
     }
@@ -219,7 +219,7 @@ std::optional<Backup> BackupFolder::read_list(const std::string& name) const {
 
 Backup BackupFolder::read_existing() const {
     auto backup = read();
-    if (!backup) throw std::runtime_error(path_ + " has no complete backup");
+    if (!backup) throw BackupDamaged(path_ + " has no complete backup");
     return std::move(*backup);
 }
 
@@ -316,9 +316,9 @@ std::string BackupFolder::read_checked(const BackupFile& file) const {
 }
 
 void BackupFolder::throw_damaged(const std::string& name) const {
-    throw std::runtime_error(path_of(name) +
-                             " is missing or damaged; take it from another copy of the backup, or "
-                             "use another folder");
+    throw BackupDamaged(path_of(name) +
+                        " is missing or damaged; take it from another copy of the backup, or "
+                        "use another folder");
 }
 
 void BackupFolder::read_log(const Backup& backup,
@@ -418,10 +418,9 @@ bool BackupImages::is_intact(const Digest& sha256) const {
 std::string BackupImages::read(const Digest& sha256) const {
     const auto bytes = read_file(path_of(sha256));
     if (!bytes || sha256_of({*bytes}) != sha256) {
-        throw std::runtime_error(
-            path_of(sha256) +
-            " is damaged; use another copy of the backup, or move this file away "
-            "to restore everything but this picture");
+        throw BackupDamaged(path_of(sha256) +
+                            " is damaged; use another copy of the backup, or move this file away "
+                            "to restore everything but this picture");
     }
     return *bytes;
 }

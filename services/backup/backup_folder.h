@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -14,6 +15,12 @@
 #include "common/base/crypto.h"
 
 namespace gavel {
+
+// A file of a backup is missing, or has the wrong content. Only this justifies taking an earlier
+// backup. Other errors, such as that of a failed read, say nothing about the backup.
+struct BackupDamaged : std::runtime_error {
+    using std::runtime_error::runtime_error;
+};
 
 // An entry of the log in a backup. Its record is empty in an entry of Raft itself.
 struct BackupEntry {
@@ -94,7 +101,7 @@ class BackupFolder {
     Backup read_existing() const;
     // True if only the beginning of backup.json is there.
     bool has_truncated_list() const;
-    // Leaves out those that cannot be read. Their files may be missing.
+    // Leaves out those that are damaged. Their files may be missing.
     std::vector<Backup> read_numbered_lists() const;
     // Throws if it is damaged. Releases up to 0.5 wrote none, so it may be missing.
     void check_numbered_list(const Backup& backup) const;

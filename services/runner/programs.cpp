@@ -175,6 +175,7 @@ class RunningProgram {
         if (pipes[0].revents != 0) output_.append_to(result_.output);
         if (pipes[1].revents != 0) data_.append_to(has_too_much_data() ? dropped : result_.data);
         if (result_.output.size() > limits::max_program_output_bytes) {
+            if (result_.first_output.empty()) result_.first_output = result_.output;
             result_.output.erase(0, result_.output.size() - limits::max_program_output_bytes);
         }
     }

@@ -19,6 +19,7 @@ struct ProgramResult {
     int exit_status = -1;     // -1: it was not started, or a signal ended it
     bool is_missing = false;  // PATH has no such program
     std::string data = {};    // of a supervised program: its standard output, which `output` lacks
+    std::string first_output = {};  // the beginning, which a long `output` has lost
 };
 
 // Runs a program from PATH, without a shell and without input, and waits for its end. The

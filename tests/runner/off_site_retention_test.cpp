@@ -151,7 +151,6 @@ TEST_CASE("retention: an erased name leaves within 35 days, if the server runs a
 
 TEST_CASE("retention: a server that runs only for moments still removes an erased name") {
     for (const auto& [days_off, starts] : {std::pair{7, 5}, {17, 2}, {60, 2}}) {
-        CAPTURE(days_off);
         CopyingHouse house;
         const std::int64_t erased = house.now();
         for (int start = 0; start < starts; ++start) house.stay_off(days_off * a_day);

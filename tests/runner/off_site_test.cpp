@@ -161,5 +161,63 @@ TEST_CASE("off-site: restic may retry scattered failures, but not lasting ones")
     CHECK(retries_in_vain(failure("1", "Access Denied.")));
 }
 
+// The messages are those of restic 0.14 and 0.18.
+TEST_CASE("off-site: only a missing file or a wrong hash is damage") {
+    const std::string retry = "Load(<data/54b6>, 317, 0) returned error, retrying after 1.08s: ";
+    for (const char* reason : {"Please reduce your request rate.", "ReadFull: unexpected EOF"}) {
+        CHECK(error_in(retry + reason, {}).cause() == "unreachable");
+    }
+    for (const std::string& message :
+         {retry + "an answer that nobody has seen yet",
+          retry + "read /r/data/54: input/output error",
+          std::string("ignoring error for /a: UtimesNano: no such file or directory"),
+          std::string("it was ended by signal 9")}) {
+        CHECK(error_in(message, {}).cause() == "other");
+    }
+    for (const std::string& message :
+         {retry + "The specified key does not exist.",
+          retry + "open /r/data/54: no such file or directory",
+          retry + "The requested range is not satisfiable",
+          std::string("Load(<data/3279>, 317, 0) failed: restic-file-too-short"),
+          std::string("ignoring error for /: id 8751 not found in repository"),
+          std::string("ignoring error for /b: nonce is invalid"),
+          std::string("Fatal: load <index/87c5>: invalid data returned")}) {
+        CHECK(error_in(message, {}).cause() == "damaged");
+    }
+}
+
+TEST_CASE("off-site: a snapshot that the storage withholds is not a damaged one") {
+    const std::string damaged =
+        "could not load snapshot b177: load <snapshot/b177>: invalid data returned\n";
+    const std::string withheld =
+        "Ignoring \"c288\": failed to load snapshot c288: Access Denied.\n";
+    CHECK(!skipped_snapshot_in("", {}));
+    CHECK(skipped_snapshot_in(damaged, {}).value().cause() == "damaged");
+    CHECK(skipped_snapshot_in(damaged + withheld + damaged, {}).value().cause() == "wrong_keys");
+}
+
+TEST_CASE("off-site: a restore repeats what may pass, and believes damage the second time") {
+    // The pauses and the outcome, if the attempts fail with these causes and the next one succeeds.
+    const auto course = [](const Ids& causes) {
+        std::string seen;
+        std::size_t attempts = 0;
+        try {
+            retry_reading(
+                [&] {
+                    if (attempts < causes.size()) throw Error(causes[attempts++], "");
+                },
+                [&seen](const Error&, int seconds) { seen += std::to_string(seconds) + ' '; });
+        } catch (const Error& error) {
+            return seen + error.cause();
+        }
+        return seen + "done";
+    };
+    CHECK(course({"unreachable", "timeout", "other"}) == "2 4 8 done");
+    CHECK(course(Ids(5, "unreachable")) == "2 4 8 16 unreachable");
+    CHECK(course({"wrong_keys"}) == "wrong_keys");
+    CHECK(course({"damaged", "other", "damaged"}) == "2 done");
+    CHECK(course({"damaged", "damaged"}) == "damaged");
+}
+
 }  // namespace
 }  // namespace gavel::off_site

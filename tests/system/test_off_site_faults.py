@@ -18,10 +18,11 @@ from pathlib import Path
 from typing import Callable
 
 from harness.accounts import operators_link, sign_in
+from harness.command import replayed
 from harness.gavel_process import CLUSTER_TOKEN, Platform
 from harness.program import extended, main
 from harness.restic_repository import PASSWORD, ResticRepository
-from harness.s3_server import ACCESS_KEY_ID, SECRET_ACCESS_KEY, S3Server
+from harness.s3_server import ACCESS_KEY_ID, SECRET_ACCESS_KEY, Condition, S3Server
 from harness.terminal import run_in_terminal
 from harness.waiting import wait_for
 from test_off_site_restore import DAY_S, RepositoryTest
@@ -100,6 +101,22 @@ class InFolder(FaultsTest):
             self.assert_refused(self.restore(**settings, **{given: "key"}), "_KEY.* is not set")
         self.assertFalse((self.folder / "restic.calls").exists())
 
+    @extended
+    def test_a_lost_file_or_a_wrong_hash_among_many_complaints_proves_damage(self) -> None:
+        gavel = self.platform()
+        self.add_snapshot(gavel, "A")
+        good_files = set(self.place.glob("data/*/*"))
+        for number in range(200):
+            (self.saved / f"picture-{number}").write_bytes(os.urandom(1000))
+        self.add_snapshot(gavel, "B")
+        new_files = set(self.place.glob("data/*/*")) - good_files
+        pack = max(new_files, key=lambda one: one.stat().st_size)
+        pack.chmod(0o600)
+        pack.write_bytes(os.urandom(pack.stat().st_size))
+        self.assertIn("has the wrong content", self.assert_restores(["A"]))
+        pack.unlink()
+        self.assertIn("of the repository is missing", self.assert_restores(["A"]))
+
     def test_the_lock_of_a_lost_machine_is_removed_only_once_it_is_stale(self) -> None:
         lock = self.repository.add_lock(age_s=60)
         gavel = self.house()
@@ -173,6 +190,53 @@ class InBucket(FaultsTest):
         finally:
             self.storage.on_request = lambda _method, _path: None
             released.set()
+
+    def add_bids(self) -> str:
+        """A snapshot for each of the bids 10, 20 and 30. Returns the id of the last one."""
+        gavel = self.platform()
+        lot = gavel.create(starting_bid=1, duration_seconds=DAY_S)["id"]
+        for amount in (10, 20, 30):
+            self.assert_answer(gavel.bid(lot, f"guest {amount}", amount), 200)
+            last = self.add_snapshot(gavel, f"after {amount}")
+        return last
+
+    def restored_price(self) -> float:
+        return float(replayed(self.folder / "restored/auction.db")["auctions"][0]["current_bid"])
+
+    def fail_downloads(self, kind: str, condition: Condition, runs: int) -> str:
+        """In this many runs of restic that ask for such a file. Returns the PATH to use."""
+        failed: set[str] = set()
+
+        def answer(method: str, path: str) -> Condition | None:
+            if method != "GET" or f"/{kind}/" not in path:
+                return None
+            restic = self.calls()[-1][0]
+            if len(failed) < runs:
+                failed.add(restic)
+            return condition if restic in failed else None
+
+        self.storage.on_request = answer
+        self.addCleanup(setattr, self.storage, "on_request", lambda _method, _path: None)
+        return self.wrap_restic()
+
+    def test_a_restore_outlasts_a_busy_storage_and_loses_no_bid(self) -> None:
+        self.add_bids()
+        printed = self.assert_done(self.restore(PATH=self.fail_downloads("data", "busy", 1)))
+        self.assertEqual(self.restored_price(), 30)
+        self.assertIn("reduce your request rate.)\nTrying again in 2 seconds", printed)
+        self.assertNotIn("damaged", printed)
+
+    @extended
+    def test_a_restore_repeats_any_broken_download_and_at_last_changes_nothing(self) -> None:
+        last = self.add_bids()
+        for kind in ("keys", "snapshots", "index", "data"):
+            with self.subTest(kind):
+                self.assert_done(self.restore(PATH=self.fail_downloads(kind, "cut", 2)))
+                self.assertEqual(self.restored_price(), 30)
+        listed = self.restore("--list", PATH=self.fail_downloads("snapshots", "busy", 1))
+        self.assertIn(f"takes the snapshot {last}", self.assert_done(listed))
+        self.assert_refused(self.restore(PATH=self.fail_downloads("data", "busy", 99)),
+                            f"in 16 seconds.\n.*{last} .* could not be fetched")
 
     def test_a_kill_during_a_copy_leaves_the_last_one(self) -> None:
         gavel = self.house(PATH=self.wrap_restic())

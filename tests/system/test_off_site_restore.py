@@ -3,19 +3,23 @@
 
 from __future__ import annotations
 
+import hashlib
+import json
+import os
 import shutil
+import subprocess
 import time
 from pathlib import Path
 
 from harness.command import Ended, replayed, run_gavel
-from harness.gavel_process import OPERATOR, SERVICES_HOST, Platform, free_port
+from harness.gavel_process import EXECUTABLE, OPERATOR, SERVICES_HOST, Platform, free_port
 from harness.http_client import url_of
-from harness.program import main
+from harness.program import extended, main
 from harness.raft_test import RaftTest
 from harness.restic_repository import PASSWORD, ResticRepository
 from harness.system_test import SystemTest
 from harness.terminal import run_in_terminal
-from harness.waiting import wait_for
+from harness.waiting import limit_s, wait_for
 from test_postgres import PostgresTest
 from test_volumes import files_in
 
@@ -157,6 +161,36 @@ class Choice(RepositoryTest):
         damage(good_files)
         self.assert_refused(self.restore(), "no intact snapshot")
 
+    def test_a_file_that_cannot_be_read_is_no_reason_to_take_an_earlier_backup(self) -> None:
+        gavel, copy = self.platform(), self.folder / "copy"
+        for lot in "AB":
+            gavel.create(lot)
+            self.assert_done(run_gavel("backup", str(self.saved), environment=gavel.environment))
+            shutil.copytree(self.saved, copy, dirs_exist_ok=True)
+
+        def assert_refused_with_unreadable(name: str) -> None:
+            (copy / name).unlink()
+            (copy / name).symlink_to(name)  # a loop, which even root cannot read
+            self.assert_refused(run_gavel("restore", str(copy), environment={
+                "DATA_DIR": str(self.folder / "restored")}), f"symbolic links.*{name}")
+            (copy / name).unlink()
+
+        assert_refused_with_unreadable("people-2.txt")
+        shutil.copy(self.saved / "people-2.txt", copy)
+        shutil.copy(copy / "state-1.json", copy / "backup.json")
+        assert_refused_with_unreadable("state-2.json")
+
+    def test_a_snapshot_of_a_later_release_does_not_give_way_to_an_earlier_one(self) -> None:
+        gavel = self.platform()
+        self.add_snapshot(gavel, "A")
+        listed = json.loads((self.saved / "backup.json").read_text()) | {"layout": 99}
+        del listed["sha256"]
+        listed["sha256"] = hashlib.sha256(
+            json.dumps(listed, sort_keys=True, separators=(",", ":")).encode()).hexdigest()
+        (self.saved / "backup.json").write_text(json.dumps(listed))
+        self.repository.add_snapshot(self.saved, 2 * DAY_S)
+        self.assert_refused(self.restore(), "a later version of gavel")
+
     def test_copies_resume_with_the_typed_sheet_and_the_old_server_forces_a_choice(self) -> None:
         old, new = self.platform(), self.unstarted_platform()
         self.add_snapshot(old, "A")
@@ -185,6 +219,37 @@ class Choice(RepositoryTest):
                 else:
                     run_in_terminal(command, new.environment, {"[Y/n]": answer})
                 self.assertIs(is_waiting(new.start()), waits)
+
+    def test_a_script_in_the_background_of_a_terminal_is_not_asked(self) -> None:
+        self.add_snapshot(self.platform(), "A")
+        new = self.unstarted_platform()
+        keyboard, terminal = os.openpty()
+        self.addCleanup(os.close, keyboard)
+        self.addCleanup(os.close, terminal)
+        # timeout runs its command in a process group of its own.
+        script = f'timeout -s KILL {limit_s(20)} "$0" restore "$1" >/dev/null; exit $?'
+        subprocess.run(["setsid", "--ctty", "--wait", "sh", "-c", script, EXECUTABLE, self.saved],
+                       env={"PATH": os.environ["PATH"], **new.environment}, stdin=terminal,
+                       stderr=terminal, check=True)
+        self.assertIs(is_waiting(new.start()), False)
+
+    @extended
+    def test_the_question_ends_after_its_countdown_unless_a_key_stops_that(self) -> None:
+        self.add_snapshot(self.platform(), "A")
+        person, script = self.unstarted_platform(), self.unstarted_platform()
+        command = ["restore", str(self.saved)]
+
+        def answer_after_the_script() -> bytes:
+            # script(1) sends an end of input, which is not a key.
+            shown = run_in_terminal(command, script.environment, {"[Y/n]": lambda: b"\x04"})
+            self.assertRegex(shown, "(?s)no in 30 s.*no in 2[0-9] s.*repeat the restore with --wait"
+                                    ".*restored the backup")
+            return b"\x7fy\n"
+
+        shown = run_in_terminal(command, person.environment, {
+            "any key stops": lambda: b"n", "[Y/n] n": answer_after_the_script})
+        self.assertNotIn("Nobody answered", shown)
+        self.assertEqual([is_waiting(one.start()) for one in (person, script)], [True, False])
 
 
 class Volumes(RepositoryTest, RaftTest):

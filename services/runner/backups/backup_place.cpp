@@ -155,7 +155,8 @@ Diagnosis BackupCommand::run(const char* option, const char* cause_of_failure) {
     ProgramResult result = run_program(std::move(arguments), cancelled_);
     cpu_us_ += result.cpu_us;
     if (result.has_succeeded) return {};
-    return {cause_of_failure, std::move(result.output)};
+    // A command that could not start, or was killed, has found out nothing about the folder.
+    return {result.exit_status == 1 ? cause_of_failure : "other", std::move(result.output)};
 }
 
 Diagnosis BackupCommand::back_up(bool is_quick) {

@@ -17,8 +17,9 @@ namespace {
 struct Explanation {
     const char* cause;
     const char* sentence;
-    std::vector<std::string_view> signs;  // in lower case
-    bool is_lasting = true;               // a retry will not help
+    std::vector<std::string_view> signs;          // in lower case
+    bool is_lasting = true;                       // a retry will not help
+    std::vector<std::string_view> subjects = {};  // if there are any, the line must also have one
 };
 
 // The first one that matches any line applies.
@@ -48,12 +49,29 @@ const std::vector<Explanation>& explanations() {
          {"dial tcp", "connection re", "connection closed", "connection broken",
           "closed idle connection", "broken pipe", "\": eof", "i/o timeout", "handshake timeout",
           "bad gateway", "service unavailable", "internal error", "internal server error",
-          "gateway timeout"},
+          "gateway timeout", "unexpected eof", "reduce your request rate", "too many requests"},
          false},
         {"no_repository",
          "there is no repository at this address; check BACKUP_REPOSITORY",
          {"repository does not exist", "bucket does not exist", "config: no such file",
           "config file: stat: the specified key does not exist", "<config/> does not exist"}},
+        // These need proof, because a restore then takes a snapshot with fewer bids. restic 0.14
+        // has the same words for a truncated file and a broken download, so those are no proof.
+        {"damaged",
+         "a file of the repository has the wrong content",
+         {"invalid data returned", "wrong data returned", "returned invalid hash",
+          "ciphertext verification failed", "nonce is invalid", "restic-file-too-short",
+          "file is too short", "range is not satisfiable"},
+         false},
+        {"damaged",
+         "the repository's index lacks some data",
+         {"not found in repository", "not found in index", "unknown blob"},
+         false},
+        {"damaged",
+         "a file of the repository is missing",
+         {"does not exist", "no such file"},
+         false,
+         {"load(<data/", "readfull(<data/", "load(<index/", "load(<snapshot/", "load snapshot"}},
     };
     return all;
 }
@@ -75,9 +93,11 @@ std::vector<std::string> messages_in(std::string_view output) {
 
 bool explains(const Explanation& explanation, std::string message) {
     for (char& c : message) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    return std::ranges::any_of(explanation.signs, [&message](std::string_view sign) {
-        return message.find(sign) != std::string::npos;
-    });
+    const auto occurs = [&message](std::string_view words) {
+        return message.find(words) != std::string::npos;
+    };
+    return std::ranges::any_of(explanation.signs, occurs) &&
+           (explanation.subjects.empty() || std::ranges::any_of(explanation.subjects, occurs));
 }
 
 // "USER:PASSWORD" in a URL; "" if it has none.
@@ -126,6 +146,16 @@ Error error_in(std::string_view output, const OffSiteSettings& settings) {
     std::string all;
     for (const std::string& message : messages) all += ' ' + quote_of(message, settings);
     return {"other", "restic has failed:" + all.substr(0, limits::max_restic_quote_bytes)};
+}
+
+std::optional<Error> skipped_snapshot_in(std::string_view output, const OffSiteSettings& settings) {
+    std::optional<Error> found;
+    for (const std::string& message : messages_in(output)) {
+        if (message.find("load snapshot") == std::string::npos) continue;
+        found = error_in(message, settings);
+        if (found->cause() != "damaged") break;
+    }
+    return found;
 }
 
 bool retries_in_vain(std::string_view output) {

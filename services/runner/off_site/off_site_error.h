@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -24,6 +25,9 @@ class Error : public std::runtime_error {
 
 // Explains what restic has written to its standard error, and quotes it without these secrets.
 Error error_in(std::string_view output, const OffSiteSettings& settings);
+
+// Why `restic snapshots` has left out a snapshot. The cause is `damaged` only if it holds for all.
+std::optional<Error> skipped_snapshot_in(std::string_view output, const OffSiteSettings& settings);
 
 // True if this output of a running restic shows that more retries will not help soon.
 bool retries_in_vain(std::string_view output);

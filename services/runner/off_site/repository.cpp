@@ -109,7 +109,9 @@ void Repository::read_snapshots(const Restic::Call& call, const std::stop_token&
 }
 
 Snapshots Repository::list(const std::stop_token& cancelled) {
-    read_snapshots(listing_without_lock(), cancelled);
+    Restic::Call listing = listing_without_lock();
+    listing.needs_all_snapshots = true;
+    read_snapshots(listing, cancelled);
     return known_;
 }
 
@@ -167,7 +169,8 @@ Snapshot Repository::copy(const Copy& wanted, const std::stop_token& cancelled) 
         snapshot.id = upload(upload_of(folder, backup), snapshot, cancelled);
     } catch (const Error& error) {
         // Another machine may have led meanwhile, and forgotten the parent.
-        if (!was_open || error.cause() != "other" || cancelled.stop_requested()) throw;
+        const bool may_lack_parent = error.cause() == "other" || error.cause() == "damaged";
+        if (!was_open || !may_lack_parent || cancelled.stop_requested()) throw;
         return copy(wanted, cancelled);
     }
     known_.push_back(snapshot);
@@ -217,13 +220,11 @@ void Repository::fetch(const Snapshot& snapshot, const std::string& folder,
     try {
         restic_.run({{"restore", snapshot.id, "--target=.", "--no-lock", "--no-cache"}, folder},
                     cancelled);
-    } catch (const Error& error) {
-        if (error.cause() != "other" || cancelled.stop_requested()) throw;
-        throw damage_of(snapshot, error.what());
-    }
-    try {
         check_fetched(BackupFolder(folder), snapshot);
-    } catch (const std::runtime_error& error) {
+    } catch (const Error& error) {
+        if (error.cause() != "damaged") throw;
+        throw damage_of(snapshot, error.what());
+    } catch (const BackupDamaged& error) {
         throw damage_of(snapshot, error.what());
     }
 }
@@ -235,7 +236,8 @@ void Repository::verify(const std::string& log_id, const std::stop_token& cancel
     fetch(ends.front(), scratch.path(), cancelled);
     const ProgramResult result =
         run_program({own_executable, "backup", "--verify", scratch.path()}, cancelled);
-    if (!result.has_succeeded) throw damage_of(ends.front(), result.output);
+    if (result.exit_status == 1) throw damage_of(ends.front(), result.output);
+    if (!result.has_succeeded) throw Error("other", "the check has not ended: " + result.output);
 }
 
 }  // namespace gavel::off_site

@@ -60,9 +60,10 @@ class Repository {
     void clean_up(const std::string& log_id, std::int64_t now_s, const std::stop_token& cancelled);
 
     // These three take no lock, and write nothing to the repository.
-    // The snapshots of all houses, the oldest first.
+    // The snapshots of all houses, the oldest first. It leaves out only damaged ones.
     Snapshots list(const std::stop_token& cancelled);
-    // Replaces `folder` by the snapshot's backup, and checks the hashes of its files.
+    // Replaces `folder` by the snapshot's backup, and checks the hashes of its files. The cause of
+    // an error is `damaged` only if a file is missing or has the wrong content.
     void fetch(const Snapshot& snapshot, const std::string& folder,
                const std::stop_token& cancelled);
     // Fetches the newest snapshot of this house into a scratch folder, and runs `gavel backup

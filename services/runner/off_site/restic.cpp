@@ -86,9 +86,11 @@ class ProgressWatch {
             (now - progressed_at_ > std::chrono::seconds(allowed_s) && !wants_cpu(pid)) ||
             now - started_at_ > std::chrono::seconds(limits::max_restic_run_seconds);
         has_stopped_ = has_timed_out_ || retries_in_vain(output);
+        if (has_stopped_) output_at_stop_ = output;
         return has_stopped_;
     }
 
+    const std::string& output_at_stop() const { return output_at_stop_; }
     bool has_stopped() const { return has_stopped_; }
     bool has_timed_out() const { return has_timed_out_; }
 
@@ -130,7 +132,19 @@ class ProgressWatch {
     Work last_;
     bool has_stopped_ = false;
     bool has_timed_out_ = false;
+    std::string output_at_stop_;
 };
+
+// What restic says once it is interrupted is misleading: 0.18 reports a wrong password if it was
+// still trying to load the key file.
+Error error_of_run(const ProgramResult& result, const ProgressWatch& watch,
+                   const OffSiteSettings& settings) {
+    Error last = error_in(watch.has_stopped() ? watch.output_at_stop() : result.output, settings);
+    if (last.cause() != "other") return last;
+    // After damaged data, a restore complains about each file that it has not written.
+    Error first = error_in(result.first_output, settings);
+    return first.cause() == "damaged" ? first : last;
+}
 
 // restic has the same words for a full storage and a full disk of this machine.
 void refuse_full_disk(const std::string& folder) {
@@ -196,12 +210,14 @@ Restic::Output Restic::run_once(const Call& call, const std::stop_token& cancell
     }
     if (cancelled.stop_requested()) throw Error("other", "the operation was cancelled");
 
-    const Error error = error_in(result.output, settings_);
     if (result.has_succeeded && !watch.has_stopped()) {
-        const bool has_skipped = call.arguments.front() == "snapshots" &&
-                                 result.output.find("load snapshot") != std::string::npos;
-        return {std::move(result.data), has_skipped ? error.what() : ""};
+        if (call.arguments.front() != "snapshots") return {std::move(result.data)};
+        const auto skipped = skipped_snapshot_in(result.output, settings_);
+        if (!skipped) return {std::move(result.data)};
+        if (call.needs_all_snapshots && skipped->cause() != "damaged") throw Error(*skipped);
+        return {std::move(result.data), skipped->what()};
     }
+    const Error error = error_of_run(result, watch, settings_);
     if (result.exit_status == status_of_incomplete_snapshot && call.arguments.front() == "backup") {
         return {std::move(result.data), error.what()};
     }

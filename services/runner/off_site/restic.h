@@ -20,7 +20,8 @@ class Restic {
         std::vector<std::string> arguments;
         std::string folder = {};  // the working directory
         bool reads_new_password = false;
-        bool is_awaited = false;  // by a browser, so a silent storage is given up sooner
+        bool is_awaited = false;           // by a browser, so a silent storage is given up sooner
+        bool needs_all_snapshots = false;  // a listing may skip only damaged ones
     };
     struct Output {
         std::string text;

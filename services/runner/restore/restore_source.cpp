@@ -1,25 +1,48 @@
 #include "services/runner/restore/restore_source.h"
 
 #include <algorithm>
+#include <chrono>
 #include <filesystem>
 #include <iostream>
 #include <stdexcept>
 #include <system_error>
+#include <thread>
 
 #include "services/runner/off_site/limits.h"
 #include "services/runner/restore/recovery_sheet.h"
+#include "services/runner/restore/retries.h"
 #include "services/runner/restore/terminal.h"
 
 namespace gavel {
 namespace {
 
-// The oldest first. REQUIRES: `at` is "" or a time
-off_site::Snapshots snapshots_until(off_site::Repository& repository, const std::string& at) {
-    off_site::Snapshots all = repository.list({});
+constexpr std::chrono::seconds time_for_wait_question(30);
+
+void report_and_pause(const off_site::Error& error, int seconds) {
+    std::cerr << error.what() << "\nTrying again in " << seconds << " seconds.\n";
+    std::this_thread::sleep_for(std::chrono::seconds(seconds));
+}
+
+// The oldest first. If an address was typed, it may be mistyped, so the caller asks for it again.
+off_site::Snapshots read_snapshots(const OffSiteSettings& sheet, bool is_address_typed) {
+    off_site::Repository repository(sheet, "");
+    off_site::Snapshots all;
+    retry_reading([&] { all = repository.list({}); },
+                  [is_address_typed](const off_site::Error& error, int seconds) {
+                      if (is_address_typed && error.cause() == "unreachable") {
+                          throw off_site::Error(error);
+                      }
+                      report_and_pause(error, seconds);
+                  });
     if (!repository.unlisted().empty()) {
         std::cerr << "warning: a snapshot cannot be read, and it may be the newest; "
                   << repository.unlisted() << '\n';
     }
+    return all;
+}
+
+// REQUIRES: `at` is "" or a time
+off_site::Snapshots snapshots_until(off_site::Snapshots all, const std::string& at) {
     if (all.empty()) throw std::runtime_error("the repository contains no snapshot of Gavel");
     if (at.empty()) return all;
     const std::int64_t until_s = off_site::parse_time(at).value();
@@ -54,9 +77,9 @@ off_site::Snapshot choose_chain_end(const off_site::Snapshots& all) {
 }
 
 // In the order in which they are tried.
-off_site::Snapshots snapshots_to_try(off_site::Repository& repository,
+off_site::Snapshots snapshots_to_try(const off_site::Snapshots& listed,
                                      const RestoreOptions& options) {
-    const off_site::Snapshots all = snapshots_until(repository, options.at);
+    const off_site::Snapshots all = snapshots_until(listed, options.at);
     const auto end =
         options.snapshot.empty() ? choose_chain_end(all) : snapshot_with_id(all, options.snapshot);
     if (!end) {
@@ -75,13 +98,17 @@ std::string fetch_first_intact(off_site::Repository& repository,
     for (const off_site::Snapshot& snapshot : snapshots) {
         if (terminal::is_attended()) std::cerr << "Fetching " << in_words(snapshot) << ".\n";
         try {
-            repository.fetch(snapshot, folder, {});
+            retry_reading([&] { repository.fetch(snapshot, folder, {}); }, report_and_pause);
             if (!warnings.empty()) {
                 warnings += "\nwarning: " + in_words(snapshot) + " was restored instead";
             }
             return warnings;
         } catch (const off_site::Error& error) {
-            if (error.cause() != "damaged") throw;
+            if (error.cause() != "damaged") {
+                throw std::runtime_error(
+                    in_words(snapshot) +
+                    " could not be fetched, so nothing was restored: " + error.what() + warnings);
+            }
             warnings += std::string("\nwarning: ") + error.what();
         }
     }
@@ -112,8 +139,7 @@ off_site::Snapshots open_with_sheet(OffSiteSettings& sheet, const RestoreOptions
         const OffSiteSettings tried = with_recovery_sheet(sheet);
         sheet = tried;
         try {
-            off_site::Repository repository(tried, "");
-            return snapshots_to_try(repository, options);
+            return snapshots_to_try(read_snapshots(tried, given.repository.empty()), options);
         } catch (const off_site::Error& error) {
             sheet = without_suspect_lines(tried, given, error.cause());
             if (sheet == tried) throw;
@@ -127,7 +153,14 @@ bool operator_wants_wait() {
     std::cerr << "The backup may lack the last bids, payments and invoices. Gavel can wait until "
                  "you have\n"
                  "checked them: meanwhile no lot ends, guests cannot bid, and they get no mail.\n";
-    return terminal::agrees("Wait for your confirmation?");
+    // A script of an earlier release, which asked nothing, may run in this terminal.
+    const auto answer =
+        terminal::agrees_within(time_for_wait_question, "Wait for your confirmation?");
+    if (answer) return *answer;
+    std::cerr << "Nobody answered, so the restored house will not wait. To make it wait, do not "
+                 "start it,\n"
+                 "and repeat the restore with --wait into an empty DATA_DIR (docs/restore.md).\n";
+    return false;
 }
 
 // An interrupted restore from the off-site copy leaves personal records that no erasure would
@@ -169,8 +202,8 @@ void RestoreSource::save_settings(const std::string& data_dir) const {
 }
 
 std::string list_snapshots(const RestoreOptions& options, const OffSiteSettings& settings) {
-    off_site::Repository repository(with_recovery_sheet(settings), "");
-    const off_site::Snapshots all = snapshots_until(repository, options.at);
+    const off_site::Snapshots all =
+        snapshots_until(read_snapshots(with_recovery_sheet(settings), false), options.at);
     const std::string conflict = conflict_in(all);
     return table_of(all) + (conflict.empty()
                                 ? "\na restore takes " + in_words(ends_of(all).front())

@@ -30,8 +30,9 @@ from .program import SKIPPED
 from .waiting import limit_s, wait_for
 
 # full: uploads are refused. slow: each request takes SLOW_S longer. silent: requests wait for
-# another condition. gone: connections are closed without a response.
-Condition = Literal["working", "full", "slow", "silent", "gone"]
+# another condition. gone: connections are closed without a response. busy: the response is 503.
+# cut: the response breaks off in its body.
+Condition = Literal["working", "full", "slow", "silent", "gone", "busy", "cut"]
 
 SLOW_S = 1.0
 HOST = "127.0.0.1"
@@ -41,6 +42,8 @@ ACCESS_KEY_ID = "TESTACCESSKEY0000001"
 SECRET_ACCESS_KEY = "test/secret+access/key/00000000000000001"
 QUOTA_EXCEEDED = (b"<Error><Code>QuotaExceeded</Code>"
                   b"<Message>The bucket's quota is exceeded</Message></Error>")
+SLOW_DOWN = (b"<Error><Code>SlowDown</Code>"
+             b"<Message>Please reduce your request rate.</Message></Error>")
 NOT_INSTALLED = "SeaweedFS is not installed (docs/development.md)"
 
 
@@ -55,7 +58,8 @@ class S3Server:
     def __init__(self) -> None:
         self.condition: Condition = "working"
         # Receives the method and path of each request before the storage does, in another thread.
-        self.on_request: Callable[[str, str], object] = lambda _method, _path: None
+        # It may return a condition for this one request.
+        self.on_request: Callable[[str, str], Condition | None] = lambda _method, _path: None
         self.requests: list[tuple[str, str]] = []
         self.uploaded_bytes = 0
         self.storage_port = free_port()
@@ -181,20 +185,26 @@ class Forwarder(BaseHTTPRequestHandler):
         body = self.rfile.read(length)
         storage.requests.append((self.command, self.path))
         storage.uploaded_bytes += length
-        storage.on_request(self.command, self.path)
+        own_condition = storage.on_request(self.command, self.path)
         if storage.condition == "slow":
             time.sleep(SLOW_S)
         while storage.condition == "silent":
             time.sleep(0.05)
-        if storage.condition == "gone" or len(body) < length:
+        condition = own_condition or storage.condition
+        if condition == "gone" or len(body) < length:
             self.close_connection = True
-        elif storage.condition == "full" and self.command in ("PUT", "POST"):
+        elif condition == "busy":
+            self.respond(503, {"Content-Type": "application/xml"}, SLOW_DOWN)
+        elif condition == "full" and self.command in ("PUT", "POST"):
             self.respond(403, {"Content-Type": "application/xml"}, QUOTA_EXCEEDED)
         else:
             with contextlib.closing(http.client.HTTPConnection(HOST, storage.storage_port)) as to:
                 to.request(self.command, self.path, body or None, dict(self.headers))
                 response = to.getresponse()
-                self.respond(response.status, dict(response.getheaders()), response.read())
+                content = response.read()
+                if condition == "cut":
+                    content, self.close_connection = content[:len(content) // 2], True
+                self.respond(response.status, dict(response.getheaders()), content)
 
     do_GET = do_HEAD = do_PUT = do_POST = do_DELETE = forward
 
@@ -204,7 +214,8 @@ class Forwarder(BaseHTTPRequestHandler):
             if name != "Transfer-Encoding":
                 self.send_header(name, value)
         self.end_headers()
-        self.wfile.write(body)
+        if self.command != "HEAD":
+            self.wfile.write(body)
 
 
 def serve() -> None:
