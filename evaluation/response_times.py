@@ -24,7 +24,8 @@ FIGURE = re.compile(r"figure: (.+) \| (\S+) \| (\S+) \| (\S+)$", re.MULTILINE)
 
 
 def system_test(name: str, *cases: str) -> list[str]:
-    return [sys.executable, f"tests/system/test_{name}.py", *cases]
+    [file] = ROOT.glob(f"tests/system/*/test_{name}.py")
+    return [sys.executable, str(file), *cases]
 
 
 def browser_test(name: str, pattern: str = ".") -> list[str]:

@@ -4,7 +4,7 @@ gavel_test(benchmark_client
 gavel_test(response_times
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_response_times.py)
 gavel_test(load_generator
-  COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/system/test_load_generator.py)
+  COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/system/tools/test_load_generator.py)
 gavel_test(run_benchmarks_quick
   COMMAND ${PROJECT_SOURCE_DIR}/evaluation/run_benchmarks --quick --no-build
           --build ${CMAKE_BINARY_DIR})

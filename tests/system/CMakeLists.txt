@@ -1,5 +1,5 @@
 # System tests start the executable and use it over HTTP. Each file also runs by itself:
-# GAVEL_BIN=build/release/gavel python3 tests/system/test_contract.py
+# GAVEL_BIN=build/release/gavel python3 tests/system/api/test_contract.py
 # GAVEL_TEST_SLOW multiplies every time limit, GAVEL_TEST_SEED repeats a failure.
 
 set(timeout_seconds 400)  # ends a test that hangs; the longest take 140 s on a busy machine
@@ -40,7 +40,7 @@ function(gavel_system_test name)
   set_property(TEST ${test} PROPERTY ENVIRONMENT GAVEL_BIN=${tested_gavel} ${ARG_ENVIRONMENT})
 endfunction()
 
-file(GLOB files CONFIGURE_DEPENDS test_*.py)
+file(GLOB files CONFIGURE_DEPENDS test_*.py */test_*.py)
 foreach(file ${files})
   string(REGEX REPLACE ".*/test_(.*)\\.py$" "\\1" name ${file})
   set(file_of_${name} ${file})

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The drill of a disaster: a cluster is lost with all of its disks, and restored on another machine.
 
-    GAVEL_BIN=build/release/gavel python3 tests/system/test_drill.py
+    GAVEL_BIN=build/release/gavel python3 tests/system/backups/test_drill.py
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures accepted bids a second with the log in PostgreSQL, and what the database can do alone.
 
-    GAVEL_BIN=build/release/gavel python3 tests/system/measure_postgres.py [ROUNDS]
+    GAVEL_BIN=build/release/gavel python3 tests/system/postgresql/measure_postgres.py [ROUNDS]
 
 64 connections bid through the gateway. Then one connection of pgbench inserts rows of the same size
 in transactions with as many rows as Gavel's had. The two alternate, also with a log in a file, and

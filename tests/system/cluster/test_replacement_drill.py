@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The drill of lost machines: all are replaced while guests sign up and bid, and nothing is lost.
 
-    GAVEL_BIN=build/release/gavel python3 tests/system/test_replacement_drill.py
+    GAVEL_BIN=build/release/gavel python3 tests/system/cluster/test_replacement_drill.py
 """
 
 from __future__ import annotations

@@ -290,7 +290,7 @@ class Privacy(DataFolderTest):
 class OlderLogs(DataFolderTest):
     def older_log(self) -> dict:
         """Writes auction.db in the format of the versions before Raft."""
-        fixture = json.loads((Path(__file__).parent / "fixtures/older_log.json").read_text())
+        fixture = json.loads((Path(__file__).parents[1] / "fixtures/older_log.json").read_text())
         with sqlite3.connect(self.folder / "auction.db") as database:
             database.executescript(
                 "PRAGMA application_id=1196837937; PRAGMA user_version=1;"

@@ -7,13 +7,13 @@ import runpy
 import subprocess
 import time
 
-import test_postgres
 from harness.accounts import ACCOUNTS, cards, people, sign_in
 from harness.gavel_process import ROOT
 from harness.invoices import InvoicesTest, invoice_path, statement_path
 from harness.machines import files_with
 from harness.program import main
 from harness.waiting import wait_for
+import test_postgres
 from test_restore import RestoreTest
 
 HOUSE = {"name": "Riverside", "address": "1 Quay", "tax_number": "GB 123"}

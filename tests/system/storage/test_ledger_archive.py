@@ -7,12 +7,12 @@ import runpy
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-import test_postgres
 from harness.accounts import ACCOUNTS, people, with_token
 from harness.gavel_process import OPERATOR, ROOT
 from harness.invoices import InvoicesTest, invoice_path
 from harness.program import main
 from harness.waiting import wait_for
+import test_postgres
 from test_conventions import metrics
 from test_restore import RestoreTest
 

@@ -10,11 +10,11 @@ from __future__ import annotations
 import os
 import time
 
-import test_postgres
 from harness.ledger import Ledger
 from harness.postgres import PatroniCluster
 from harness.program import main
 from harness.waiting import wait_for
+import test_postgres
 from test_crash import Load
 
 KILLS = int(os.environ.get("GAVEL_KILLS", "2"))
