@@ -16,6 +16,9 @@ add_dependencies(basic_programs simulate)
 # scripts/simulate runs more seeds.
 gavel_simulation_test(raft_simulation simulate --seeds 200)
 if(NOT GAVEL_SANITIZE)
+  foreach(seed 17257 27096 83150)  # each has once found a bug
+    gavel_simulation_test(raft_seed_${seed} simulate --seed ${seed})
+  endforeach()
   gavel_simulation_test(raft_campaign simulate --from 201 --seeds 1800)
   gavel_simulation_test(raft_mutants simulate --mutants --seeds 10000)
 endif()
