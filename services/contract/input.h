@@ -31,7 +31,7 @@ class AbsentValue : public HTTPError {
     std::string field_;
 };
 
-// A text of 1 to limits::max_name_bytes.
+// A text of 1 to limits::max_name_bytes. A number is converted to text.
 std::string read_name(const nlohmann::json& object);
 
 // "" when it is missing; nothing for JSON null, which answers repeat.
@@ -65,7 +65,7 @@ std::vector<AccountNumber> read_accounts_query(const JSONRequest& request, const
 // The person in `bidder`, of 1 to limits::max_bidder_bytes.
 std::string read_bidder(const nlohmann::json& object);
 // The same for a route that anybody may call. A caller with a credential can leave it out: "" is
-// the caller's own account. For any other caller it must be text, as the recorded contract says.
+// the caller's own account. For any other caller, a number is a free name, and not an account.
 std::string read_bidder(const nlohmann::json& object, const Caller& caller);
 
 // A number or numeric text above 0, with at most four decimals.
