@@ -145,6 +145,13 @@ void RelayAPI::read_secret(const JSONRequest& request, const Responder& respond)
     });
 }
 
+void RelayAPI::read_public(const JSONRequest& request, const Responder& respond) {
+    if (!asks_as_guest(request)) return read_secret(request, respond);
+    JSONRequest by_nobody = request;
+    by_nobody.set_caller({});
+    read_secret(by_nobody, respond);
+}
+
 void RelayAPI::read_with_outbox(
     const JSONRequest& request, const Responder& respond,
     std::function<std::string(const std::string&, const Response&)> join) {

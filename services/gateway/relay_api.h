@@ -43,6 +43,9 @@ class RelayAPI {
 
     // read_linearizable() for a secret, which no cache may keep.
     void read_secret(const JSONRequest& request, const Responder& respond);
+    // read_secret() for what anybody may read, and of which the staff sees more. With `as_guest`,
+    // the credential is not passed on.
+    void read_public(const JSONRequest& request, const Responder& respond);
     // read_secret() for the open work of a sale, to which it adds the failed mails.
     void read_open_work(const JSONRequest& request, const Responder& respond);
     // Likewise for the last restore, to which it adds the waiting mails and the house's address.

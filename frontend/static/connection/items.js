@@ -1,6 +1,7 @@
 // Reads the items of a sale. They have no events, so a page polls them while it shows them.
 
 import { ITEMS_POLL_MS } from '../limits.js';
+import { pathFor } from '../state/audience.js';
 import { Poll } from './poll.js';
 import { read } from './requests.js';
 import { salePath } from './writes.js';
@@ -50,7 +51,7 @@ export class ItemWatch {
   refresh() {
     this.#poll?.stop();
     if (this.#saleId === null) return;
-    this.#poll = new Poll(itemsPath(this.#saleId), {
+    this.#poll = new Poll(pathFor(itemsPath(this.#saleId)), {
       isAnswer: ({ items }) => Array.isArray(items),
       pauseMs: this.#pauseMs,
       show: (answer = { items: [] }) => {

@@ -4,6 +4,7 @@ import { NAMES_A_REQUEST, NAMES_DELAY_MS, NAMES_RETRY_MS } from '../limits.js';
 import {
   forgetAccountNames, onMissingName, setAccountName, takeMissingNames,
 } from '../state/account_names.js';
+import { audience, pathFor } from '../state/audience.js';
 import { read, RequestError } from './requests.js';
 import { onceReconnected } from './stream.js';
 
@@ -44,9 +45,12 @@ export class NameReader {
       const numbers = takeMissingNames(NAMES_A_REQUEST);
       if (numbers.length === 0) break;
       try {
-        const { accounts } = await read(`api/accounts?numbers=${numbers.join(',')}`);
-        for (const number of numbers) setAccountName(number, '');
-        for (const { number, name } of accounts) setAccountName(number, name);
+        const readers = audience();
+        const answer = await read(pathFor(`api/accounts?numbers=${numbers.join(',')}`));
+        // A gateway of an earlier release sends the staff's names to the room as well.
+        const accounts = readers === 'room' && !answer.as_guest ? [] : answer.accounts;
+        for (const number of numbers) setAccountName(number, '', readers);
+        for (const { number, name } of accounts) setAccountName(number, name, readers);
         this.#onNames();
       } catch (error) {
         if (!(error instanceof RequestError)) throw error;

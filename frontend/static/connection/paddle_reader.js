@@ -1,6 +1,7 @@
 // Reads the paddles of the bidders whom the page shows, many at once. It needs no account.
 
 import { NAMES_A_REQUEST, NAMES_DELAY_MS, NAMES_RETRY_MS } from '../limits.js';
+import { audience, pathFor } from '../state/audience.js';
 import { followPaddles, setPaddle, takeMissingPaddles } from '../state/sale_paddles.js';
 import { read, RequestError } from './requests.js';
 
@@ -35,18 +36,20 @@ export class PaddleReader {
     for (let wanted; (wanted = takeMissingPaddles(NAMES_A_REQUEST)) !== null;) {
       const { saleId, numbers } = wanted;
       if (numbers.length === 0) continue;
+      const readers = audience();
       /** @type {Api.Paddles['paddles']} */
       let paddles;
       try {
         ({ paddles } = await read(
-          `api/sales/${encodeURIComponent(saleId)}/paddles?accounts=${numbers}`));
+          pathFor(`api/sales/${encodeURIComponent(saleId)}/paddles?accounts=${numbers}`)));
       } catch (error) {
         if (!(error instanceof RequestError)) throw error;
         if (error.status !== 404) return false;
         // The sale was discarded, or the server is of an earlier release.
         paddles = Object.fromEntries(numbers.map((number) => [number, number]));
       }
-      const changes = numbers.map((number) => setPaddle(saleId, number, paddles[number] ?? null));
+      const changes = numbers.map((number) => (
+        setPaddle(saleId, number, paddles[number] ?? null, readers)));
       if (changes.includes(true)) this.#onPaddles();
     }
     return true;

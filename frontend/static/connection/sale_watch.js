@@ -1,6 +1,7 @@
 // Reads a whole sale, with its description, sponsors and screen. Sales have no events, so a page
 // polls one while it shows these.
 
+import { pathFor } from '../state/audience.js';
 import { Poll } from './poll.js';
 
 export class SaleWatch {
@@ -33,7 +34,7 @@ export class SaleWatch {
   refresh() {
     this.#poll?.stop();
     if (this.#saleId === null) return;
-    this.#poll = new Poll(`api/sales/${encodeURIComponent(this.#saleId)}`, {
+    this.#poll = new Poll(pathFor(`api/sales/${encodeURIComponent(this.#saleId)}`), {
       isAnswer: ({ sale }) => typeof sale?.id === 'string',
       pauseMs: this.#pauseMs,
       show: (answer) => {

@@ -1,12 +1,14 @@
 // The names of accounts. Auctions and events have only their numbers, like "#42", and only accounts
 // may read the names (connection/name_reader.js).
 
+import { ROOM_NAMES_KEPT_MS } from '../limits.js';
 import { texts } from '../texts/texts.js';
+import { audience } from './audience.js';
 import { ROOM } from './live.js';
 import { paddleIn } from './sale_paddles.js';
 
 const NUMBER = /^#(\d{1,19})$/;
-const names = new Map(); // by number; '' for an account without a name
+const names = new Map(); // { name, at } by audience and number; '' for an account without a name
 const missing = new Set();
 let missingName = () => {};
 
@@ -30,8 +32,10 @@ export function displayName(bidder, saleId = null, isPaddleFirst = false) {
   if (bidder === ROOM) return texts.live.roomBidder;
   const number = accountNumberOf(bidder);
   if (number === null) return bidder;
-  const name = names.get(number);
-  if (name === undefined) {
+  const { name, at } = names.get(`${audience()} ${number}`) ?? {};
+  const isOld = performance.now() - at > ROOM_NAMES_KEPT_MS;
+  // The house may hide names while the projector runs.
+  if (name === undefined || (audience() === 'room' && isOld)) {
     missing.add(number);
     missingName();
   }
@@ -50,8 +54,8 @@ export function takeMissingNames(count) {
   return taken;
 }
 
-export function setAccountName(number, name) {
-  names.set(String(number), name ?? '');
+export function setAccountName(number, name, readers = 'user') {
+  names.set(`${readers} ${number}`, { name: name ?? '', at: performance.now() });
   missing.delete(String(number));
 }
 

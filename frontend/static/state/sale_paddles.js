@@ -2,8 +2,9 @@
 // has its own paddles (connection/paddle_reader.js).
 
 import { PADDLES_KEPT_MS } from '../limits.js';
+import { audience } from './audience.js';
 
-/** @type {Map<string, {paddle: string | null, at: number}>} by sale and account */
+/** @type {Map<string, {paddle: string | null, at: number}>} by audience, sale and account */
 const known = new Map();
 /** @type {Map<string, Set<string>>} the accounts, by sale */
 const missing = new Map();
@@ -28,7 +29,7 @@ export function followPaddles(listener, hasPaddles) {
  * @param {string} number
  */
 export function paddleIn(saleId, number) {
-  const entry = known.get(`${saleId} ${number}`);
+  const entry = known.get(`${audience()} ${saleId} ${number}`);
   if (entry === undefined || performance.now() - entry.at > PADDLES_KEPT_MS) {
     missing.set(saleId, (missing.get(saleId) ?? new Set()).add(number));
     onMissing();
@@ -63,11 +64,12 @@ export function takeMissingPaddles(count) {
  * @param {string} saleId
  * @param {string | number} number
  * @param {string | null} paddle
+ * @param {import('./audience.js').Audience} [readers]
  */
-export function setPaddle(saleId, number, paddle) {
-  const key = `${saleId} ${number}`;
+export function setPaddle(saleId, number, paddle, readers = 'user') {
+  const key = `${readers} ${saleId} ${number}`;
   const before = known.has(key) ? known.get(key)?.paddle : likelyPaddle(saleId, String(number));
   known.set(key, { paddle, at: performance.now() });
-  missing.get(saleId)?.delete(String(number));
+  if (readers === audience()) missing.get(saleId)?.delete(String(number));
   return before !== paddle;
 }

@@ -443,8 +443,12 @@ AfterCheck AccountsAPI::list_accounts(const JSONRequest& request) {
     const auto after = request.query_number("after", ~0ULL).value_or(0);
     const auto limit =
         request.query_number("limit", limits::max_account_page).value_or(limits::account_page);
-    return [this, request, wanted, after, limit](const auto& caller, const Responder& answer) {
-        if (caller->is_at_desk() && wanted) {
+    const bool is_as_guest = asks_as_guest(request);
+    if (is_as_guest && !wanted) throw invalid_field("numbers", "as_guest needs numbers");
+    return [=, this](const auto& caller, const Responder& answer) {
+        if (is_as_guest) {
+            answer_with_public_names(request, *caller, *wanted, answer);
+        } else if (caller->is_at_desk() && wanted) {
             find_accounts(request, *wanted, json::object(), house_account, answer);
         } else if (caller->is_at_desk()) {
             std::string target = "/accounts?level=linearizable&after=" + std::to_string(after) +
@@ -506,6 +510,18 @@ void AccountsAPI::answer_with_known_names(const JSONRequest& request, const Call
     };
     add_names(request, accounts, is_staff(caller.role) ? Sight::names : Sight::public_names,
               add_own);
+}
+
+void AccountsAPI::answer_with_public_names(const JSONRequest& request, const CallerAccount& caller,
+                                           const std::vector<AccountNumber>& wanted,
+                                           const Responder& respond) {
+    json accounts = json::array();
+    if (caller.knows_others()) {
+        for (const AccountNumber number : wanted) accounts.push_back({{"number", number}});
+    }
+    add_names(request, accounts, Sight::public_names, [respond](const json& named) {
+        respond(JSONResponse(200, {{"accounts", named}, {"next", nullptr}, {"as_guest", true}}));
+    });
 }
 
 void AccountsAPI::answer_with_names(const JSONRequest& request, const json& page,

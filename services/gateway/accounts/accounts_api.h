@@ -128,6 +128,10 @@ class AccountsAPI {
     void answer_with_known_names(const JSONRequest& request, const CallerAccount& caller,
                                  const std::vector<AccountNumber>& wanted,
                                  const Responder& respond);
+    // For a screen that the whole room sees. The caller's own name is no exception.
+    void answer_with_public_names(const JSONRequest& request, const CallerAccount& caller,
+                                  const std::vector<AccountNumber>& wanted,
+                                  const Responder& respond);
     ServiceClient& accounts_service() const;
 
     const Parts parts_;

@@ -19,6 +19,10 @@ std::string path_after_api(const JSONRequest& request) {
     return std::string(request.path().substr(std::string_view("/api").size()));
 }
 
+bool asks_as_guest(const JSONRequest& request) {
+    return request.query_number("as_guest", 1) == 1U;
+}
+
 void answering_refusals(const Responder& respond, const std::function<void()>& work) {
     try {
         work();

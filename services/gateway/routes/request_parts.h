@@ -15,6 +15,10 @@ std::uint64_t auction_id_of(const JSONRequest& request);
 // The path of the same resource at a service behind the gateway. REQUIRES: it begins with /api
 std::string path_after_api(const JSONRequest& request);
 
+// True for `?as_guest=1`: the response must contain only what guests may see, whoever asks. Throws
+// HTTPError 400.
+bool asks_as_guest(const JSONRequest& request);
+
 // Runs `work`, and responds with the HTTPError that it may throw.
 void answering_refusals(const Responder& respond, const std::function<void()>& work);
 

@@ -19,6 +19,7 @@ import { saleNameOf } from '../../parts/sale_words.js';
 import { WakeLock } from '../../parts/wake_lock.js';
 import { displayName } from '../../state/account_names.js';
 import { isOpen, isSold, winnerOf } from '../../state/auction.js';
+import { setAudience } from '../../state/audience.js';
 import { byCatalogue, inOrder } from '../../state/list_order.js';
 import { raisedBy } from '../../state/raised.js';
 import { isPaused, isScheduled } from '../../state/rules.js';
@@ -87,6 +88,7 @@ export class ScreenPage {
   }
 
   open({ query }) {
+    setAudience('room');
     this.#saleId = query.get('sale');
     this.#itemId = query.get('item');
     this.#showControls();
@@ -95,6 +97,7 @@ export class ScreenPage {
   }
 
   close() {
+    setAudience('user');
     clearTimeout(this.#controlsTimer);
     this.#wakeLock.release();
     this.#projector.close();
