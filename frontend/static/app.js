@@ -10,7 +10,7 @@ import { UpdateStream } from './connection/stream.js';
 import { CLOCK_FIRST_MS, CLOCK_MEASURED_MS, EARLY_NOTICES_KEPT, TICK_MS } from './limits.js';
 import { setText } from './parts/element.js';
 import {
-  addressIn, followPublicAddresses, hashAt, replaceHash, showAddress,
+  addressIn, followPublicAddresses, hashAt, mustViewStay, replaceHash, showAddress,
 } from './parts/router.js';
 import { parseEventId } from './state/auction.js';
 import { House } from './state/house.js';
@@ -142,6 +142,7 @@ function loadDeferred() {
 async function openAddress(event) {
   // The address has changed just before the page started, which has opened and shortened it.
   if (event !== undefined && event.newURL !== location.href && location.href === openedUrl) return;
+  if (event !== undefined && mustViewStay(event)) return;
   const address = addressIn(hashAt());
   // First of all, this removes the secret of a sign-in link from the address bar and the browser's
   // history.

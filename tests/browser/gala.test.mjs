@@ -320,7 +320,6 @@ testOnce('paddles that are typed ahead of lost answers count once each', { timeo
   release();
   await cleo.shows(ENTRIES, 'Guest 100', 'Not confirmed yet.', 'Guest 124', 'Undone.');
   await cleo.page.unrouteAll();
-  await cleo.press('Send again');
   await expectCount(cleo.part('[data-entry="counted"]'), 24);
   const { item } = await room.api('GET', 'items/1');
   assert.deepEqual([item.count, item.total, room.problems], [24, 1_200, []]);

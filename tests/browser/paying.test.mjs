@@ -89,7 +89,6 @@ test('the desk', async (t) => {
       await desk.type(`*100\n${name}\n`);
       await desk.shows('[data-entry]:first-child', name, 'Not confirmed yet', 'not known');
       await desk.page.unrouteAll();
-      await desk.press('Send again');
       await desk.shows('[data-entry="counted"]', name);
       assert.equal((await room.invoiceOf(guest)).total, 100);
     });

@@ -12,6 +12,7 @@ const PUBLIC_PAGES = [
 ];
 
 let shownPath = null;
+const guards = new Set();
 
 function folder() {
   return new URL('.', document.baseURI);
@@ -87,6 +88,20 @@ export function hashOf(path, parameters = {}) {
 // Changes the address without a new entry in the browser's history.
 export function replaceHash(hash) {
   if (location.hash !== hash) history.replaceState(history.state, '', hash);
+}
+
+// Opens another view without a new entry in the browser's history.
+export function redirect(hash) {
+  location.replace(new URL(hash, location.href));
+}
+
+// guard(event) is asked after each hashchange, and returns true if the open view must stay.
+export function guardView(guard) {
+  guards.add(guard);
+}
+
+export function mustViewStay(event) {
+  return [...guards].some((guard) => guard(event));
 }
 
 function decoded(part) {

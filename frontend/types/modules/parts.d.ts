@@ -81,6 +81,8 @@ declare module '*/router.js' {
   function hashOf(path: string[], parameters?: Record<string, string | null>): string;
   function hashAt(url?: URL): string;
   function replaceHash(hash: string): void;
+  function redirect(hash: string): void;
+  function guardView(guard: (event: HashChangeEvent) => boolean): void;
 }
 
 declare module '*/save_file.js' {

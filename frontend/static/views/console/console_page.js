@@ -11,6 +11,7 @@ import { displayName } from '../../state/account_names.js';
 import { hasBids, isSold } from '../../state/auction.js';
 import { isUnnamed } from '../../state/live.js';
 import { texts } from '../../texts/staff_texts.js';
+import { LeaveGuard } from '../frame/leave_guard.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
 import { plainSentenceOf } from '../history/event_words.js';
 import { Block } from '../live/block.js';
@@ -33,6 +34,8 @@ export class ConsolePage {
   #keyboard;
   #paddles = new Paddles(() => this.#keyboard.draw());
   #wakeLock = new WakeLock();
+  /** @type {LeaveGuard} */
+  #guard = new LeaveGuard(() => this.#queue.running.length + this.#queue.held.length);
   #board = new LotBoard('8rem');
   #flags = new StaffFlags();
   #guide = element('p', { className: 'live-guide data' });
@@ -83,6 +86,7 @@ export class ConsolePage {
   open(address) {
     this.#queue.reset();
     this.#sale.open(address);
+    this.#guard.open();
     this.#wakeLock.hold();
     document.addEventListener('keydown', this.#keyboard);
     // Deferred, since the heading of a new view receives the focus first.
@@ -91,6 +95,7 @@ export class ConsolePage {
 
   close() {
     document.removeEventListener('keydown', this.#keyboard);
+    this.#guard.close();
     this.#pulse.close();
     this.#flags.draw(null);
     this.#wakeLock.release();

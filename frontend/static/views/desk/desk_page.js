@@ -16,6 +16,7 @@ import { isOpen, lotNumberOf } from '../../state/auction.js';
 import { isSalePaused, isScheduled } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
 import { standingWords } from '../corrections/lot_words.js';
+import { LeaveGuard } from '../frame/leave_guard.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
 import { lotsOf } from '../frame/sale_field.js';
 import { enter } from './entries.js';
@@ -44,6 +45,8 @@ export class DeskPage {
   #entries = element('ol', { className: 'desk-entries' });
   #form;
   #status;
+  /** @type {LeaveGuard} */
+  #guard = new LeaveGuard(() => Number(this.#status.busy));
 
   actions = element('a', { className: 'button', textContent: texts.importing.results });
 
@@ -85,13 +88,14 @@ export class DeskPage {
   /** @param {import('../frame/page_sale.js').Address} address */
   open(address) {
     this.#sale.open(address);
+    this.#guard.open();
     this.tick();
     this.actions.href = saleHash(address.saleId, 'results');
     // Deferred, since the heading of a new view receives the focus first.
     queueMicrotask(() => this.#lot.control.focus({ preventScroll: true }));
   }
 
-  close() {}
+  close() { this.#guard.close(); }
 
   tick() {
     this.#waiting.follow(this.#sale.sale);

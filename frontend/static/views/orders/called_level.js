@@ -3,6 +3,7 @@
 
 import { RequestError } from '../../connection/requests.js';
 import { chooseScreen } from '../../connection/staff_requests.js';
+import { ORDER_RETRY_MS } from '../../limits.js';
 import { check } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { showError, showStatus, statusLine } from '../../parts/form_status.js';
@@ -18,6 +19,7 @@ export class CalledLevel {
   /** @type {{saleId: string, screen: Api.Screen} | null} */
   #called = null;
   #sent = '';
+  #timer = 0;
   #sending = Promise.resolve();
   root = element('div', {}, this.#box.root, this.#status);
 
@@ -46,6 +48,7 @@ export class CalledLevel {
 
   /**
    * Sends the requests one after the other, so that the screen ends up with the last level.
+   * If that one gets no answer, it is repeated while the page is open.
    * @param {string} saleId
    * @param {Api.Screen} screen
    */
@@ -53,14 +56,18 @@ export class CalledLevel {
     const wanted = JSON.stringify([saleId, screen]);
     if (wanted === this.#sent) return;
     this.#sent = wanted;
+    clearTimeout(this.#timer);
     this.#sending = this.#sending.then(async () => {
       try {
         await chooseScreen(saleId, screen, () => {});
         showStatus(this.#status, '', 'none');
       } catch (error) {
         if (!(error instanceof RequestError)) throw error;
-        this.#sent = '';
         showError(this.#status, error);
+        if (wanted !== this.#sent) return;
+        this.#sent = '';
+        if (!error.isTemporary || this.root.closest('[hidden]') !== null) return;
+        this.#timer = window.setTimeout(() => this.#send(saleId, screen), ORDER_RETRY_MS);
       }
     });
   }

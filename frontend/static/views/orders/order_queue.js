@@ -1,21 +1,22 @@
-// Sends the desk's entries one after the other, so that the clerk never waits for an answer. An
-// entry is kept, with its idempotency key, until the server has answered it. It is stored before
-// each request, so after a reload the same request is repeated.
+// Sends one clerk's entries for one sale in turn, so that the clerk never waits for an answer. An
+// entry is kept, with its idempotency key, and repeated until the server has answered it. It is
+// stored before each request, so after a reload the same request is repeated.
 //
 // An entry that may be a mistyped level is not sent until the clerk has said what it is. All later
 // entries are held until then, since their amounts depend on the answer.
 
 import { findGuests } from '../../connection/guests.js';
 import { RequestError } from '../../connection/requests.js';
+import { updateIdentity } from '../../connection/session.js';
 import { enterOrder, voidOrder } from '../../connection/staff_requests.js';
-import { newIdempotencyKey } from '../../connection/writes.js';
-import { DESK_ENTRIES_SHOWN, ORDER_REPEAT_MS, ORDERS_AHEAD } from '../../limits.js';
-import { isUnusedSlip, paddleProblem } from '../../state/people.js';
+import { newIdempotencyKey, pause } from '../../connection/writes.js';
+import { DESK_ENTRIES_SHOWN, ORDER_REPEAT_MS, ORDER_RETRY_MS, ORDERS_AHEAD } from '../../limits.js';
+import { isUnusedSlip, paddleKey, paddleProblem } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { guestWords } from '../guest_fields/guest_field.js';
 import { isAppeal } from '../items/item_progress.js';
 import { biddersOf, hasOwnGift } from './own_gifts.js';
-import { loadEntries, storeEntries } from './stored_entries.js';
+import { storeEntries } from './stored_entries.js';
 
 /**
  * @typedef {object} Entry
@@ -25,6 +26,7 @@ import { loadEntries, storeEntries } from './stored_entries.js';
  * @property {Pick<Api.Sale, 'id' | 'currency'>} sale
  * @property {{id: string, isAppeal: boolean}} item
  * @property {string} who as typed, and then the guest's label
+ * @property {string} [pledge] equal for entries that may be duplicates of each other
  * @property {With<Api.NewOrder, 'amount'>} fields
  * @property {'waiting' | 'counted' | 'kept' | 'passed' | 'duplicate' | 'refused' | 'unsent'
  *   | 'unknown' | 'undone' | 'asked' | 'held' | 'level' | 'full'} state
@@ -47,8 +49,10 @@ const isUnsaved = ({ state }) => ['waiting', 'unsent', 'asked', 'held'].includes
 const isInDoubt = (entry) => isUnsaved(entry) && entry.doubt !== undefined;
 /** @param {Entry} entry */
 const isUnfinished = (entry) => isUnsaved(entry) || entry.undoing !== undefined;
+/** @param {Entry} entry */
+const isStalled = ({ state, undoing }) => state === 'unsent' || undoing === 'stalled';
 /** @param {RequestError} error */
-const mayPass = (error) => error.isTemporary || [401, 429].includes(error.status);
+const mayPass = (error) => error.isTemporary || [401, 408, 429].includes(error.status);
 
 /**
  * The idempotency key. Each variant of an entry's request has its own, the same in every tab.
@@ -60,18 +64,22 @@ function keyOf({ id, fields }) {
 }
 
 export class OrderQueue {
+  #identity;
   #onChange;
-  #clerk = '';
+  #clerk;
   #last = Promise.resolve();
+  #isRetrying = false;
   /** @type {Entry[]} newest first */
   entries = [];
 
-  /** @param {(isAnswer: boolean) => void} onChange */
-  constructor(onChange) {
+  /**
+   * @param {Model['identity']} identity its present account is the clerk
+   * @param {(isAnswer: boolean) => void} onChange
+   */
+  constructor(identity, onChange) {
+    this.#identity = identity;
+    this.#clerk = identity.name;
     this.#onChange = onChange;
-    addEventListener('beforeunload', (event) => {
-      if (this.entries.some(isUnsaved)) event.preventDefault();
-    });
   }
 
   get isFull() { return this.entries.filter(isUnsaved).length >= ORDERS_AHEAD; }
@@ -88,28 +96,18 @@ export class OrderQueue {
     return question === this.entries.find(({ state }) => state !== 'undone') ? question : undefined;
   }
 
-  /** The number of entries that may need the clerk before they count. */
-  get stalledCount() {
-    return this.entries.filter((entry) => (
-      isInDoubt(entry) || entry.state === 'held' || entry.state === 'unsent')).length;
+  /** The number of entries and undos that the server has not confirmed. */
+  get unfinishedCount() { return this.entries.filter(isUnfinished).length; }
+
+  /** True if some of them wait for the server, and not for the clerk. */
+  get isSending() {
+    return this.entries.some((one) => one.state === 'waiting' || one.undoing || isStalled(one));
   }
 
-  /**
-   * Takes up the entries that this clerk has left unfinished in this browser.
-   * @param {string} clerk like "#7"
-   */
-  resume(clerk) {
-    if (clerk === this.#clerk || clerk === '') return;
-    this.#clerk = clerk;
-    const left = loadEntries().filter((one) => (
-      one.clerk === clerk && !this.entries.some(({ id }) => id === one.id)));
-    this.entries = [...this.entries, ...left];
-    for (const entry of left.reverse()) {
-      if (isUnsaved(entry) && Date.now() - entry.typedAt > ORDER_REPEAT_MS) {
-        Object.assign(entry, { state: 'unknown', note: texts.orders.tooOld, undoing: undefined });
-      }
-      this.#repeat(entry);
-    }
+  /** @param {Entry[]} stored newest first */
+  resume(stored) {
+    this.entries = stored;
+    for (const entry of [...stored].reverse()) this.#repeat(entry);
   }
 
   /**
@@ -122,6 +120,7 @@ export class OrderQueue {
       id: newIdempotencyKey(), clerk: this.#clerk, typedAt: Date.now(), ...typed,
       sale: { id: sale.id, currency: sale.currency },
       item: { id: item.id, isAppeal: isAppeal(item) }, note: '',
+      pledge: typed.fields.once ? `${item.id} ${paddleKey(typed.who)}` : undefined,
       state: typed.doubt?.unlessKnown === false ? 'asked' : 'waiting',
     };
     this.entries = [entry, ...this.entries].filter((one, i) => (
@@ -159,9 +158,11 @@ export class OrderQueue {
     this.#then(() => this.#send(entry));
   }
 
+  /** Repeats the unconfirmed entries without waiting for the next retry. */
   sendAgain() {
-    for (const entry of [...this.entries].reverse()) {
-      if (entry.state === 'unsent' || entry.undoing === 'stalled') this.#repeat(entry);
+    for (const entry of this.entries.filter(isStalled).reverse()) {
+      if (entry.state === 'unsent') entry.state = 'waiting';
+      this.#repeat(entry);
     }
   }
 
@@ -176,19 +177,35 @@ export class OrderQueue {
 
   /**
    * Drops the entry of an order that was assigned or voided in the list.
-   * @param {string} saleId
    * @param {Api.Order} order
    */
-  forget(saleId, { id }) {
-    this.entries = this.entries.filter(({ sale, order }) => sale.id !== saleId || order?.id !== id);
+  forget({ id }) {
+    this.entries = this.entries.filter(({ order }) => order?.id !== id);
     this.#onChange(true);
   }
 
   /** @param {Entry} entry */
   #repeat(entry) {
-    if (entry.state === 'unsent') entry.state = 'waiting';
-    if (entry.undoing) entry.undoing = 'queued';
+    if (isUnsaved(entry) && Date.now() - entry.typedAt > ORDER_REPEAT_MS) {
+      Object.assign(entry, { state: 'unknown', note: texts.orders.tooOld, undoing: undefined });
+    }
     this.#then(() => (entry.undoing ? this.#takeBack(entry) : this.#send(entry)));
+  }
+
+  /**
+   * Repeats the stalled entries until none is left. Each round first asks who is signed in, since
+   * another tab may have changed that. While the server is down, this is the only request.
+   */
+  async #retry() {
+    if (this.#isRetrying) return;
+    this.#isRetrying = true;
+    while (this.entries.some(isStalled)) {
+      await pause(ORDER_RETRY_MS);
+      if (!await updateIdentity(this.#identity)) continue;
+      for (const entry of this.entries.filter(isStalled).reverse()) this.#repeat(entry);
+      await this.#last;
+    }
+    this.#isRetrying = false;
   }
 
   /** @param {() => Promise<void>} step */
@@ -196,6 +213,7 @@ export class OrderQueue {
     this.#last = this.#last.then(step).then(() => this.#sendHeld()).then(() => {
       this.#store();
       this.#onChange(true);
+      this.#retry();
     }).catch(reportError);
     this.#store();
     this.#onChange(false);
@@ -216,6 +234,18 @@ export class OrderQueue {
       && this.#olderThan(entry).some((one) => isInDoubt(one) || one.state === 'held');
   }
 
+  /**
+   * An idempotency key is valid only for its account, so under another one an entry could count
+   * twice. And an entry must not overtake one that it repeats, since + and - depend on their order.
+   * @param {Entry} entry
+   */
+  #mustPostpone(entry) {
+    const isTwin = (/** @type {Entry} */ one) => (
+      one.state === 'unsent' && one.pledge !== undefined && one.pledge === entry.pledge);
+    return this.#identity.name !== this.#clerk
+      || (!entry.wasSent && this.#olderThan(entry).some(isTwin));
+  }
+
   async #sendHeld() {
     for (const entry of this.entries.filter(({ state }) => state === 'held').reverse()) {
       const isNext = this.#olderThan(entry).every(({ state }) => state !== 'waiting');
@@ -227,6 +257,7 @@ export class OrderQueue {
 
   /** @param {Entry} entry */
   async #takeBack(entry) {
+    if (entry.undoing === undefined) return;
     if (isInDoubt(entry) || this.#mustHold(entry)) entry.state = 'undone';
     // Send it again first, since only an answer shows whether the server has recorded the entry.
     await this.#send(entry);
@@ -239,9 +270,12 @@ export class OrderQueue {
       entry.note = error.isTemporary ? texts.orders.undoUnsent
         : texts.orders.notUndone({ reason: error.message });
       if (error.status === 404) Object.assign(entry, { state: 'undone', note: '' });
-      if (mayPass(error)) entry.undoing = 'stalled';
+      if (mayPass(error)) {
+        entry.undoing = 'stalled';
+        return;
+      }
     }
-    if (entry.undoing === 'queued') delete entry.undoing;
+    delete entry.undoing;
   }
 
   /** @param {Entry} entry a duplicate */
@@ -255,6 +289,10 @@ export class OrderQueue {
     if (!isUnsaved(entry) || entry.state === 'asked') return;
     if (this.#mustHold(entry)) {
       entry.state = 'held';
+      return;
+    }
+    if (this.#mustPostpone(entry)) {
+      entry.state = 'unsent';
       return;
     }
     if (entry.state === 'held') entry.state = 'waiting';
@@ -313,11 +351,12 @@ export class OrderQueue {
 
   /**
    * Finds the guest of an entry. The number of an unused sign-in slip counts as an unknown paddle,
-   * since it is likely a typo. So does an account's own paddle that is not on the guest list.
+   * since it is likely a typo. So does an account's own paddle that is not on the guest list, and
+   * a name that matches only loosely.
    * @param {Entry} entry
    */
   async #name(entry) {
-    const { guests } = await findGuests(entry.sale.id, entry.who);
+    const { guests, similar } = await findGuests(entry.sale.id, entry.who);
     const found = guests.filter((guest) => !isUnusedSlip(guest));
     if (found.length === 1) {
       const [guest] = found;
@@ -327,6 +366,8 @@ export class OrderQueue {
       entry.who = guestWords(guest);
     } else if (entry.item.isAppeal && paddleProblem(entry.who) === null) {
       entry.fields.paddle = entry.who;
+    } else if (similar) {
+      throw new RequestError(texts.desk.didYouMean({ name: guestWords(similar) }), 404);
     } else {
       throw new RequestError(found.length > 0 ? texts.desk.severalGuests : texts.desk.noGuest, 404);
     }

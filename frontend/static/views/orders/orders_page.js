@@ -1,12 +1,10 @@
 // The desk enters a paddle raise, or orders at a fixed price, with the numeric keypad alone.
 
 import { ItemWatch } from '../../connection/items.js';
-import { onReconnect } from '../../connection/stream.js';
 import { newIdempotencyKey } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { AmountField } from '../../parts/amount_field.js';
-import { confirm } from '../../parts/confirmation.js';
 import { button } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -15,6 +13,7 @@ import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { hashOf, replaceHash } from '../../parts/router.js';
 import { dataText } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
+import { LeaveGuard } from '../frame/leave_guard.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
 import { GuestField } from '../guest_fields/guest_field.js';
 import { isAppeal, ItemProgress } from '../items/item_progress.js';
@@ -23,7 +22,7 @@ import { askToReleaseTickets } from '../ticketing/ticket_release.js';
 import { CalledLevel } from './called_level.js';
 import { doubtAbout } from './level_doubt.js';
 import { OrderList, sumWords } from './order_list.js';
-import { OrderQueue } from './order_queue.js';
+import { OrderQueues } from './order_queues.js';
 
 /** @typedef {import('./order_queue.js').Entry} Entry */
 
@@ -37,7 +36,6 @@ const STATES = {
 };
 
 export class OrdersPage {
-  #identity;
   #sale;
   #isOpen = false;
   /** @type {string | null} */
@@ -45,9 +43,11 @@ export class OrdersPage {
   #drawn = { options: '', item: '' };
   #levelId = '';
   #items = new ItemWatch(() => this.draw());
-  /** @type {OrderQueue} */
-  #queue = new OrderQueue((isAnswer) => this.#drawEntries(isAnswer));
-  #list = new OrderList((saleId, order) => this.#queue.forget(saleId, order));
+  /** @type {OrderQueues} */
+  #queues;
+  /** @type {LeaveGuard} */
+  #guard = new LeaveGuard(() => this.#queue.unfinishedCount, () => this.#queues.isSending);
+  #list = new OrderList((saleId, order) => this.#queues.of(saleId).forget(order));
   #choice = new Field(texts.orders.item, element('select', { name: 'item', className: 'data' }));
   #empty = element('p', { className: 'empty' });
   #progress = new ItemProgress();
@@ -79,7 +79,7 @@ export class OrdersPage {
 
   /** @param {Model} model */
   constructor(model) {
-    this.#identity = model.identity;
+    this.#queues = new OrderQueues(model.identity, (isAnswer) => this.#drawEntries(isAnswer));
     this.#sale = new PageSale(model, () => this.draw());
     this.root = element('div', { className: 'view sheet' },
       element('div', { className: 'filters' }, this.#choice.root),
@@ -95,7 +95,6 @@ export class OrdersPage {
     });
     this.#amount.control.addEventListener('change', () => this.#callLevel());
     this.#amount.control.addEventListener('input', () => this.#drawLevels());
-    onReconnect(() => this.#queue.sendAgain());
   }
 
   /** @param {import('../frame/page_sale.js').Address} address */
@@ -104,31 +103,20 @@ export class OrdersPage {
     showStatus(this.#released, '', 'none');
     this.#itemId = address.query.get('item');
     this.#sale.open(address);
+    this.#guard.open();
+    this.#queues.resume();
   }
 
   close() {
-    const hash = saleHash(this.#sale.id, 'orders', { item: this.#itemId });
     this.#isOpen = false;
+    this.#guard.close();
     this.draw();
-    if (this.#identity.isAtDesk && this.#queue.stalledCount > 0) this.#askToLeave(hash);
-  }
-
-  /**
-   * A change of the address cannot be prevented, so the page returns unless the clerk confirms.
-   * @param {string} hash of this page
-   */
-  async #askToLeave(hash) {
-    const leaves = await confirm({
-      title: texts.orders.leaveTitle, action: texts.orders.leave, danger: true,
-      body: element('p', {}, texts.orders.leaveWarning({ count: this.#queue.stalledCount })),
-    });
-    if (!leaves) location.hash = hash;
   }
 
   tick() {}
 
   draw() {
-    if (this.#isOpen && this.#identity.isAtDesk) this.#queue.resume(this.#identity.name);
+    if (this.#isOpen) this.#drawEntries(false); // another clerk may have signed in
     const sale = this.#isOpen ? this.#sale.sale : null;
     this.#items.follow(sale?.id ?? null);
     const item = this.#item;
@@ -146,6 +134,8 @@ export class OrdersPage {
     this.#drawItem(sale, item);
     if (appears && !document.activeElement?.matches('select')) this.#guest.control.focus();
   }
+
+  get #queue() { return this.#queues.of(this.#sale.id); }
 
   get #item() {
     const { all } = this.#items;
