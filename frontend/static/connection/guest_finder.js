@@ -2,8 +2,8 @@
 // then submitted share one request.
 
 import { GUEST_HINT_DELAY_MS, GUEST_KEPT_MS, PEOPLE_UPDATE_MS } from '../limits.js';
-import { findPeople } from '../state/people.js';
-import { findGuests } from './guests.js';
+import { findPeople, isSureMatch } from '../state/people.js';
+import { findGuests, foundOf } from './guests.js';
 import { readAccounts } from './reads.js';
 import { RequestError } from './requests.js';
 
@@ -84,7 +84,7 @@ export class GuestFinder {
         .filter((/** @type {Account} */ { state }) => state !== 'deleted');
       this.#accountsAt = performance.now();
     }
-    return { guests: find(), offList: null };
+    return foundOf(find(), this.#accounts.some((one) => isSureMatch(one, text)));
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { GUESTS_A_REQUEST, GUESTS_SEARCHED } from '../limits.js';
 import { setAccountName } from '../state/account_names.js';
-import { findPeople } from '../state/people.js';
+import { findPeople, isSureMatch } from '../state/people.js';
 import { texts } from '../texts/staff_texts.js';
 import { readAccounts } from './reads.js';
 import { read, RequestError } from './requests.js';
@@ -15,7 +15,8 @@ import { salePath, write } from './writes.js';
  */
 /**
  * @typedef {object} Found
- * @property {Guest[]} guests all that fit equally well
+ * @property {Guest[]} guests all that fit equally well. If there is only one, the match is sure
+ * @property {Guest | null} similar if there are none: the only guest who fits loosely
  * @property {Guest | null} offList if there are none: the account whose own paddle was typed
  */
 
@@ -103,12 +104,23 @@ export async function findGuests(saleId, typed) {
   const text = typed.trim();
   const page = await readGuestPage(saleId, /^\d+$/.test(text) ? { paddle: text }
     : { paddle: text, q: text, all: 1, limit: GUESTS_SEARCHED });
-  const isSure = page.by_paddle || text.startsWith('#') || page.next !== null;
-  const fitting = isSure ? page.guests : findPeople(page.guests, text);
+  const isExact = page.by_paddle || text.startsWith('#');
+  const fitting = isExact || page.next !== null ? page.guests : findPeople(page.guests, text);
   const listed = fitting.filter((guest) => guest.listed);
   const guests = listed.length > 0 && page.next === null ? listed : fitting;
   const offList = guests.length === 0 && page.off_list ? guestOf(page.off_list) : null;
-  return { guests, offList };
+  return { ...foundOf(guests, isExact || guests.some((one) => isSureMatch(one, text))), offList };
+}
+
+/**
+ * Sets a single loose match apart, so that no caller takes it for the guest who was meant.
+ * @param {Guest[]} guests
+ * @param {boolean} isSure
+ * @returns {Found}
+ */
+export function foundOf(guests, isSure) {
+  return guests.length === 1 && !isSure ? { guests: [], similar: guests[0], offList: null }
+    : { guests, similar: null, offList: null };
 }
 
 /**

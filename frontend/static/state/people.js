@@ -45,8 +45,8 @@ export function wordsOf(name) {
 
 /**
  * Returns the matches of the first test that finds anybody: account number, paddle, whole email
- * address, the beginnings of a name's words, and last a part of an email address. A merged account
- * is replaced by the account that it was merged into.
+ * address, whole name, the beginnings of a name's words, and last a part of an email address. A
+ * merged account is replaced by the account that it was merged into.
  * @template {Person} One
  * @param {One[]} people
  * @param {string} typed
@@ -58,6 +58,20 @@ export function findPeople(people, typed) {
     if (found.length > 0) return [...new Set(found)];
   }
   return [];
+}
+
+/**
+ * Enter acts without a choice only if findPeople() returns one person, and this is true of her: the
+ * text is her number, her paddle, her whole address, her whole name, or one whole word of her name.
+ * So "Ann Lee" is sure neither of Annabel Leeson nor of Lee Ann Baker.
+ * @param {Person} person
+ * @param {string} typed
+ */
+export function isSureMatch(person, typed) {
+  const text = typed.trim();
+  const [word, ...more] = /^#|^\d+$|@/.test(text) ? [] : wordsOf(text);
+  return exactSignsOf(text).some((fits) => fits(person))
+    || (more.length === 0 && partsOf(person.name ?? '').includes(word));
 }
 
 /**
@@ -85,23 +99,35 @@ export function holderOf(people, person) {
 }
 
 /**
+ * The tests for something whole. A name of one word is not among them, since "Ann" may as well be
+ * the beginning of another guest's name.
+ * @param {string} text
+ * @returns {((person: Person) => boolean)[]}
+ */
+function exactSignsOf(text) {
+  if (text === '') return [];
+  if (text.startsWith('#')) return [({ number }) => number === Number(text.slice(1))];
+  const key = paddleKey(text);
+  const words = wordsOf(text);
+  return [
+    ({ number, name, paddle = String(number ?? name), other_paddles: others }) => (
+      [paddle, ...others ?? []].some((one) => one !== null && paddleKey(one) === key)),
+    ({ email }) => email?.toLowerCase() === searchable(text),
+    ({ name }) => words.length > 1 && String(wordsOf(name ?? '')) === String(words),
+  ];
+}
+
+/**
  * @param {string} text
  * @returns {((person: Person) => boolean)[]}
  */
 function signsOf(text) {
-  if (text === '') return [];
-  if (text.startsWith('#')) return [({ number }) => number === Number(text.slice(1))];
-  const key = paddleKey(text);
-  /** @type {(person: Person) => boolean} */
-  const hasPaddle = ({ number, name, paddle = String(number ?? name), other_paddles: others }) => (
-    [paddle, ...others ?? []].some((one) => one !== null && paddleKey(one) === key));
   // A number matches only a whole paddle: 1 finds neither paddle 12 nor a guest named "Table 1".
-  if (/^\d+$/.test(text)) return [hasPaddle];
+  if (/^#|^\d*$/.test(text)) return exactSignsOf(text);
   const words = wordsOf(text);
   const part = searchable(text);
   return [
-    hasPaddle,
-    ({ email }) => email?.toLowerCase() === part,
+    ...exactSignsOf(text),
     ({ name }) => words.length > 0 && beginWordsOf(name ?? '', words),
     ({ email }) => /[@.]/.test(part) && (email ?? '').toLowerCase().includes(part),
   ];
@@ -110,10 +136,17 @@ function signsOf(text) {
 /**
  * O’Hart is also found by "Hart" and "O Hart".
  * @param {string} name
+ */
+function partsOf(name) {
+  return [...wordsOf(name), ...searchable(name).split(/[^\p{L}\p{N}]+/u)];
+}
+
+/**
+ * @param {string} name
  * @param {string[]} words
  */
 function beginWordsOf(name, words) {
-  const parts = [...wordsOf(name), ...searchable(name).split(/[^\p{L}\p{N}]+/u)];
+  const parts = partsOf(name);
   return words.every((word) => parts.some((one) => one.startsWith(word)));
 }
 

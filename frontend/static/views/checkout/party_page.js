@@ -13,7 +13,7 @@ import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { Menu } from '../../parts/menu.js';
 import { replaceHash } from '../../parts/router.js';
-import { findPeople, resembling } from '../../state/people.js';
+import { findPeople, isSureMatch, labelOf, resembling } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { bidderOfKey, saleHash } from '../frame/page_sale.js';
 import { offerRestorePage } from '../frame/restore_notice.js';
@@ -23,7 +23,7 @@ import { CheckoutFrame } from './checkout_frame.js';
 import { askToIssueAll } from '../bill/issuing.js';
 import { PartyPanel } from '../bill/party_panel.js';
 import { amountLess } from '../bill/unusual_amount.js';
-import { withOffList } from '../guest_fields/guest_field.js';
+import { askIfMeant, confirmedGuests } from '../guest_fields/guest_field.js';
 
 /**
  * @typedef {object} Page the differences between the pages of buyers and consignors
@@ -188,19 +188,21 @@ export class PartyPage {
   }
 
   async #wanted() {
-    const { number, name } = await this.#find(this.#search.value.trim());
+    const { number, name } = await this.#find(this.#search.value.trim(), true);
     return number === null ? String(name) : `#${number}`;
   }
 
   /**
    * Also finds people who are not in the list, because none of their lots has ended.
+   * The clerk must choose a loose match: from the list if that shows her, and else in a dialog.
    * @param {string} text
+   * @param {boolean} [isInSearch] the text is that of the field above the list
    * @returns {Promise<import('../../state/people.js').Person>}
    */
-  async #find(text) {
+  async #find(text, isInSearch = false) {
     if (text === '') throw new RequestError(texts.checkout.findHint);
     const answer = await findGuests(this.#frame.sale?.id ?? '', text);
-    const guests = await withOffList(answer, text);
+    const guests = answer.similar ? [answer.similar] : await confirmedGuests(answer, text);
     // Unless a number identifies one guest, read the list again: somebody with the same name may
     // have won since the last poll.
     const opened = this.#opened;
@@ -217,8 +219,19 @@ export class PartyPage {
     const merged = parties.filter(({ total, merged_into: holder }) => (
       total !== 0 && all.length === 1 && holder === all[0].number)).map(personOf);
     const found = [findPeople(merged, text), listed, merged].find((some) => some.length > 0) ?? all;
-    if (found.length === 1) return found[0];
-    throw new RequestError(found.length === 0 ? texts.desk.noGuest : texts.desk.severalGuests);
+    if (found.length !== 1) {
+      throw new RequestError(found.length === 0 ? texts.desk.noGuest : texts.desk.severalGuests);
+    }
+    const [person] = found;
+    const isOnlyGuest = all.length === 1 && guests.length === 1 && !answer.similar;
+    if (isOnlyGuest || isSureMatch(person, text)) return person;
+    const isShown = isInSearch && this.#found.map(personOf)
+      .some(({ number, name }) => number === person.number && name === person.name);
+    if (isShown) throw new RequestError(texts.desk.chooseFromList);
+    if (await askIfMeant(person.number === null ? String(person.name) : labelOf(person), text)) {
+      return person;
+    }
+    throw new RequestError(texts.desk.noGuest);
   }
 
   /** @param {() => Promise<string>} find */

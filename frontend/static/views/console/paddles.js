@@ -5,7 +5,7 @@ import { RequestError } from '../../connection/requests.js';
 import { setAccountName } from '../../state/account_names.js';
 import { setPaddle } from '../../state/sale_paddles.js';
 import { texts } from '../../texts/staff_texts.js';
-import { foundWords } from '../guest_fields/guest_field.js';
+import { foundWords, guestWords } from '../guest_fields/guest_field.js';
 import { Halt } from './keys.js';
 
 /** @typedef {import('./keys.js').Command} Command */
@@ -31,21 +31,23 @@ export class Paddles {
 
   /**
    * Finds the guest for the command's paddle. Throws a Halt unless exactly one guest matches and
-   * that guest may buy.
+   * that guest may buy. The clerk must confirm a match that is not sure.
    * @param {Command} command
    * @param {LiveLot} lot
    */
   async find(command, lot) {
     const paddle = command.text ?? '';
-    const { guests, offList } = await this.#ask(command, lot);
-    const guest = guests[0] ?? (offList?.name ? offList : undefined);
+    const { guests, similar, offList } = await this.#ask(command, lot);
+    const guest = guests[0] ?? similar ?? (offList?.name ? offList : undefined);
     if (guest === undefined) throw new Halt(texts.clerk.noPaddle({ paddle }));
     if (guests.length > 1) throw new Halt(texts.desk.severalGuests);
     if (guest.state !== 'active') throw new Halt(texts.desk.suspended);
-    if (guest === offList && !command.confirmed?.includes('off_list')) {
-      const confirmed = [...command.confirmed ?? [], 'off_list'];
-      throw new Halt(texts.clerk.sureOffList({ paddle, name: guest.name ?? '' }),
-        { again: { ...command, confirmed, meantFor: lot }, needsYes: true });
+    const doubt = `guest ${guest.number}`;
+    if (guests.length === 0 && !command.confirmed?.includes(doubt)) {
+      const confirmed = [...command.confirmed ?? [], doubt];
+      const words = guest === similar ? texts.desk.didYouMean({ name: guestWords(guest) })
+        : texts.clerk.sureOffList({ paddle, name: guest.name ?? '' });
+      throw new Halt(words, { again: { ...command, confirmed, meantFor: lot }, needsYes: true });
     }
     setAccountName(guest.number, guest.name);
     setPaddle(lot.sale_id ?? '', guest.number, guest.paddle ?? null);
@@ -57,7 +59,8 @@ export class Paddles {
    * @param {LiveLot} lot
    */
   async isOfLeader(command, lot) {
-    const { guests: [guest, other] } = await this.#ask(command, lot);
+    const { guests, similar } = await this.#ask(command, lot);
+    const [guest, other] = similar ? [similar] : guests;
     return guest !== undefined && other === undefined
       && [guest.number, ...guest.merged ?? []].some((one) => `#${one}` === lot.highest_bidder);
   }

@@ -7,7 +7,7 @@ import { formatWhole } from '../../format/locale.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
-import { replaceHash } from '../../parts/router.js';
+import { redirect, replaceHash } from '../../parts/router.js';
 import { resembling } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
@@ -16,6 +16,7 @@ import { cardsOf } from '../printing/cards_page.js';
 import { PrintPanel } from '../printing/print_panel.js';
 import { SlipLinks } from '../printing/slip_links.js';
 import { arrivalOf, checkIn, expectedOf, hasArrived } from './check_in.js';
+import { chooseDoor, doorFor, otherEventNotice } from './own_door.js';
 import { OwnPaddles } from './own_paddles.js';
 import { PartyCard } from './party_card.js';
 import { PartySearch } from './party_search.js';
@@ -52,6 +53,7 @@ export class DoorPage {
   #arrived = element('strong');
   #expected = element('span');
   #bar = element('div');
+  #otherEvent = element('div', { role: 'alert' });
 
   actions = element('div', { className: 'page-actions' },
     element('p', { className: 'door-count' }, this.#arrived, ' ', this.#expected),
@@ -64,7 +66,7 @@ export class DoorPage {
     this.#paddles = new OwnPaddles(model);
     this.#links = new SlipLinks(model, true);
     const form = element('form', { className: 'field door-search' },
-      this.#search.field, statusLine());
+      this.#search.field, statusLine(), this.#otherEvent);
     this.#status = new FormStatus(form);
     form.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();
@@ -72,6 +74,7 @@ export class DoorPage {
     });
     // The last party's paddle must not stand above the next party.
     form.addEventListener('input', () => {
+      this.#otherEvent.replaceChildren();
       if (form.querySelector('[data-outcome="done"]') !== null) this.#status.show('');
     });
     this.root = element('div', { className: 'view print-view door-page' },
@@ -89,12 +92,24 @@ export class DoorPage {
 
   /** @param {import('../frame/page_sale.js').Address} address */
   async open(address) {
+    const { saleId, query } = address;
+    const party = query.get('party') ?? undefined;
+    const { sales } = this.#model;
+    const door = party === undefined ? saleId : doorFor(sales, saleId);
+    if (door !== saleId) {
+      this.#search.reset(door ?? '');
+      redirect(saleHash(door, 'door', { ticket_of: saleId, holder: party ?? null }));
+      return;
+    }
+    if (party === undefined) chooseDoor(saleId);
     this.#sale.open(address);
     this.#status.show('');
-    const party = address.query.get('party') ?? undefined;
+    const [{ sale }, other] = [this.#sale, sales.find(query.get('ticket_of'))];
+    this.#otherEvent.replaceChildren(
+      ...sale && other ? otherEventNotice(sale, other, query.get('holder') ?? '') : []);
     // Without this, scanning the same ticket again would not change the address.
-    replaceHash(saleHash(address.saleId, 'door'));
-    this.#search.reset(address.saleId ?? '', party);
+    replaceHash(saleHash(saleId, 'door'));
+    this.#search.reset(saleId ?? '', party);
     queueMicrotask(() => this.#focus()); // after the frame has focused the heading
     const search = this.#search.current;
     await this.#search.refresh();
@@ -131,6 +146,8 @@ export class DoorPage {
   #do(action) {
     const { sale } = this.#sale;
     if (sale === null || this.#status.busy) return;
+    chooseDoor(sale.id);
+    this.#otherEvent.replaceChildren();
     // A dialog returns the focus to where it was. On a phone, the focus would open the keyboard.
     if (matchMedia('(pointer: coarse)').matches) scrollTo({ top: 0 });
     else this.#focus();

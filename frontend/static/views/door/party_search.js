@@ -1,4 +1,4 @@
-// The door's field, and the list from which the clerk chooses if several parties match.
+// The door's field, and the list from which the clerk chooses unless the match is sure.
 
 import { readDoor } from '../../connection/door.js';
 import { readGuestPage } from '../../connection/guests.js';
@@ -9,7 +9,7 @@ import {
 import { textInput } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { keyed, KeyedList } from '../../parts/keyed_list.js';
-import { paddleKey } from '../../state/people.js';
+import { findPeople, isSureMatch } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { keyOfParty, mark, partyName } from '../guest_fields/parties.js';
 import { marksOf, paddleSign } from './party_card.js';
@@ -22,7 +22,7 @@ import { marksOf, paddleSign } from './party_card.js';
 /**
  * @typedef {object} Matches
  * @property {Api.DoorParty | null} party the one that is meant, if there is no doubt
- * @property {Guest[]} others accounts of the house, if nobody on the guest list matches
+ * @property {Guest[]} others accounts of the house, if no party matches surely
  */
 
 /**
@@ -41,14 +41,26 @@ async function find(saleId, { text, chosen = '' }) {
   }
   const door = await readDoor(saleId, { q: text });
   const { parties } = door;
-  const isPaddle = /^\d+$/.test(text);
-  // A mistyped 10 must not admit the only party whose paddle begins with it.
-  const isSure = parties.length === 1 && (!isPaddle || [parties[0], ...parties[0].seats]
-    .some(({ paddle }) => paddleKey(paddle ?? '') === paddleKey(text)));
-  const { guests: others } = parties.length > 0 || isPaddle ? { guests: [] }
+  // The server finds any part of a name, so it also returns Joanna Leeson for "Ann Lee".
+  const people = parties.flatMap(peopleOf);
+  const fitting = findPeople(people, text);
+  const [only, second] = text.startsWith('#') ? parties : new Set(fitting.map((one) => one.party));
+  const hasSureMatch = text.startsWith('#') || fitting.some((one) => isSureMatch(one, text));
+  const isSure = hasSureMatch && second === undefined && !door.next;
+  const party = chosen === '' ? isSure && only : parties.find((one) => keyOfParty(one) === chosen);
+  const { guests } = hasSureMatch || door.next || /^\d+$/.test(text) ? { guests: [] }
     : await readGuestPage(saleId, { q: text, all: 1, limit: DOOR_MATCHES_SHOWN });
-  const party = parties.find((one) => (chosen === '' ? isSure : keyOfParty(one) === chosen));
-  return { ...door, party: party ?? null, others };
+  const others = guests.filter((guest) => !people.some(({ number }) => number === guest.number));
+  return { ...door, party: party || null, others };
+}
+
+/**
+ * The buyer and the people on her seats.
+ * @param {Api.DoorParty} party
+ */
+function peopleOf(party) {
+  return [party, ...party.seats].map(({ account, name, paddle }, i) => (
+    { number: account, name, paddle: paddle ?? null, email: i === 0 ? party.email : null, party }));
 }
 
 /** @param {Api.DoorParty} party */

@@ -47,7 +47,7 @@ export class GuestField extends Field {
   async check() {
     const typed = this.value.trim();
     const found = typed === '' ? []
-      : await withOffList(await this.finder.find(this.#saleOf(), typed), typed);
+      : await confirmedGuests(await this.finder.find(this.#saleOf(), typed), typed);
     const [guest] = found;
     let problem = found.length === 0 ? texts.desk.bidderWanted : null;
     if (found.length > 1) problem = texts.desk.severalGuests;
@@ -61,26 +61,45 @@ export class GuestField extends Field {
  * The names of the first guests; '' if there are none.
  * @param {Found} found
  */
-export function foundWords({ guests }) {
+export function foundWords({ guests, similar }) {
+  if (similar) return texts.desk.didYouMean({ name: guestWords(similar) });
   const names = guests.slice(0, GUESTS_SUGGESTED).map(guestWords).join(', ');
   return guests.length > GUESTS_SUGGESTED ? `${names}, …` : names;
 }
 
 /**
- * Returns the guests that were found. If the paddle only matches an account that is not on the
- * guest list, that account is returned after a confirmation, in which Cancel has the focus.
+ * Returns the guests that were found. A loose match is returned only after a confirmation. So is an
+ * account that has the paddle, but is not on the guest list.
  * @param {Found} found
- * @param {string} paddle
+ * @param {string} typed
  */
-export async function withOffList({ guests, offList }, paddle) {
+export async function confirmedGuests({ guests, similar, offList }, typed) {
+  if (similar) return await askIfMeant(guestWords(similar), typed) ? [similar] : [];
   if (!offList?.name) return guests;
-  const isMeant = await confirm({
-    title: texts.guests.offListTitle({ paddle }), danger: true,
-    action: texts.guests.useAccount({ name: offList.name }),
-    body: element('p',
-      { className: 'data', textContent: texts.guests.offList({ name: offList.name }) }),
+  const { name } = offList;
+  return await ask(texts.guests.offListTitle({ paddle: typed }), texts.guests.offList({ name }),
+    name) ? [offList] : [];
+}
+
+/**
+ * @param {string} name of a loose match
+ * @param {string} typed
+ */
+export function askIfMeant(name, typed) {
+  return ask(texts.desk.didYouMean({ name }), texts.desk.onlySimilar({ typed }), name);
+}
+
+/**
+ * Cancel has the focus, so an Enter that was typed ahead chooses nobody.
+ * @param {string} title
+ * @param {string} textContent
+ * @param {string} name
+ */
+function ask(title, textContent, name) {
+  return confirm({
+    title, danger: true, action: texts.guests.useAccount({ name }),
+    body: element('p', { className: 'data', textContent }),
   });
-  return isMeant ? [offList] : [];
 }
 
 /** @param {Guest} guest */

@@ -10,6 +10,7 @@ import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { Menu } from '../../parts/menu.js';
 import { texts } from '../../texts/staff_texts.js';
+import { goToParty } from '../door/own_door.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
 import { guestWords } from '../guest_fields/guest_field.js';
 import { WaitingGuests } from '../guest_fields/waiting_guests.js';
@@ -216,7 +217,7 @@ export class GuestsPage {
     if (guest !== null) this.#table.focus(guest);
     if (saved === null) return;
     if ('host' in saved) {
-      location.hash = `${saleHash(sale.id, 'door')}?party=${saved.host}`;
+      goToParty(sale.id, String(saved.host));
       return;
     }
     const name = saved.name || (guest === null ? '' : guestWords(guest));
