@@ -23,6 +23,8 @@ import { BillReminder } from './views/mine/own_bills.js';
 import { Notices, NotificationSwitch } from './views/notices/notices.js';
 import { OwnNotices } from './views/notices/own_notices.js';
 import { LotActions } from './views/auction/lot_actions.js';
+import { PlainList } from './views/plain/plain_list.js';
+import { QuickActions } from './views/plain/quick_actions.js';
 import { PriceAnnouncements } from './views/notices/price_announcements.js';
 import { showRestoreBanner } from './views/notices/restore_banner.js';
 
@@ -31,8 +33,8 @@ export class DeferredFeatures {
   #ownNotices;
   #focus;
 
-  // Adds `rates`, `backlog` and `LotActions` to the model. openId() returns the auction whose page
-  // is open. screen: see ScreenFocus.
+  // Adds `rates`, `backlog`, and the classes that the list and its cards wait for, to the model.
+  // openId() returns the auction whose page is open. screen: see ScreenFocus.
   constructor(model, openId, screen) {
     const { store, standings, identity, house, sales } = model;
     this.#identity = identity;
@@ -45,7 +47,7 @@ export class DeferredFeatures {
     new NameReader(identity, redrawPeople);
     new PaddleReader(sales, redrawPeople);
     model.rates = new Rates(model.clock, store);
-    model.LotActions = LotActions;
+    Object.assign(model, { LotActions, PlainList, QuickActions });
     const push = new PushMessages(identity);
     new NotificationSwitch(() => push.update());
     new PriceAnnouncements(model, openId);

@@ -111,6 +111,9 @@ export const RATE_SECONDS = 10;
 
 // ---- Display ---------------------------------------------------------------------
 export const REORDER_MS = 1_000;
+// A new lot appears at once in a list that is shorter, and otherwise with the next reordering.
+export const CALM_FROM_LOTS = 12;
+export const RECENT_EVENTS_SHOWN = 7;
 export const OVERSCAN_ROWS = 2;
 // More of them would delay the frame.
 export const NEW_CARDS_A_FRAME = 8;

@@ -9,7 +9,7 @@ import {
   happened, leanAuction, replayed, scenarios, streamEvent,
 } from './scenarios.mjs';
 
-const { scenario, withAnother } = scenarios();
+const { scenario } = scenarios();
 const PHONE = { width: 390, height: 844 };
 
 async function sold(gavel, name, amounts) {
@@ -154,17 +154,6 @@ scenario('closing asks for confirmation and names the lot and its leader',
     await expectCount(button, 0);
     await expectCount(dashboard.bidButtons, 0);
   });
-
-scenario('only the browser that created a lot can close it', async (dashboard) => {
-  await dashboard.sell({ name: 'Own lamp', startingBid: '10' });
-  const close = (page) => page.sale.getByRole('button', { name: 'Close the lot' });
-  await withAnother(dashboard, async (other) => {
-    await expectText(other.price, '$10.00');
-    await expectCount(close(other), 0);
-  });
-  await dashboard.page.reload();
-  await expectCount(close(dashboard), 1);
-});
 
 scenario('an unknown lot gives a message, and an unknown view opens the list',
   async (dashboard) => {

@@ -96,6 +96,7 @@ export class DashboardPage {
     await this.page.mouse.move(0, 0); // cards under the pointer do not move
     await this.page.evaluate(() => {
       localStorage.clear();
+      sessionStorage.clear();
       Storage.prototype.setItem = () => {}; // the page stores data when it is closed
     });
     // Otherwise the old page could take the answers that a test has prepared for the new one.

@@ -74,7 +74,7 @@ scenario('the watch list keeps the marked lots and those with an own bid, also a
     await gavel.placeBid(id, 'wanda', 6);
     await dashboard.bidAs('wanda');
     await dashboard.card('Marked').getByRole('button', { name: 'Watch' }).click();
-    await expectCount(dashboard.card('Bid on').getByRole('button'), 0);
+    await expectCount(dashboard.card('Bid on').getByRole('button', { name: /^Watch/ }), 0);
     await dashboard.show(/^Watching/);
     await expectCount(dashboard.cards, 2);
     await dashboard.page.reload();

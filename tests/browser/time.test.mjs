@@ -100,7 +100,7 @@ scenario('an auction without a duration has no end', async (dashboard, gavel) =>
   const { time } = await open(dashboard, gavel, { name: 'Endless vase' });
   await expectText(time, /^Time left\s+No end$/);
   await dashboard.go('#/auctions');
-  await expectText(dashboard.card('Endless vase').locator('.time-left'), 'Open');
+  await expectText(dashboard.card('Endless vase').locator('.time-left'), 'No end');
 });
 
 scenario('near the end the time left changes its colour and label and shows tenths',

@@ -69,9 +69,11 @@ export class Backlog {
 
   // Lets the server search, and adds the lots that it finds to the store. Resolves with their ids,
   // or with none after an error. filter: saleId, q and category, see readAuctions().
-  async search(filter) {
+  // isWanted(raw) selects among the results.
+  async search(filter, isWanted = () => true) {
     try {
-      const { auctions } = await readAuctions({ ...filter, limit: SEARCH_RESULTS });
+      const page = await readAuctions({ ...filter, limit: SEARCH_RESULTS });
+      const auctions = page.auctions.filter(isWanted);
       for (const auction of auctions) this.#store.putAuction(auction);
       return auctions.map((auction) => String(auction?.id));
     } catch (error) {

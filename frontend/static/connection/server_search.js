@@ -1,6 +1,8 @@
-// Lets the server search for the list while the store lacks some of the lots.
+// Lets the server search for the list while the store lacks some of the lots. If nothing in a
+// sale matches the words, it searches the lots without a sale, which the sale's stream omits.
 
 import { SEARCH_BYTES, SEARCH_DELAY_MS } from '../limits.js';
+import { matcher } from '../state/list_order.js';
 
 export class ServerSearch {
   #model;
@@ -28,7 +30,7 @@ export class ServerSearch {
    * @param {string | null} category
    */
   ask(words, category) {
-    const { backlog, sales } = this.#model;
+    const { backlog, sales, store } = this.#model;
     if (backlog === undefined) return;
     const saleId = sales.current?.id ?? null;
     const text = words.trim().replace(/^#/, '');
@@ -39,10 +41,15 @@ export class ServerSearch {
     this.#key = key;
     this.found = new Set();
     clearTimeout(this.#timer);
-    if ((q === null && category === null) || backlog.has(saleId)) return;
+    if (q === null && category === null) return;
     this.#timer = setTimeout(async () => {
-      const ids = await backlog.search({ saleId, q, category });
-      if (key !== this.#key) return;
+      let ids = backlog.has(saleId) ? [] : await backlog.search({ saleId, q, category });
+      const matches = matcher(words);
+      if (ids.length === 0 && saleId !== null && category === null
+        && ![...store.auctions.values()].some((lot) => lot.sale_id === saleId && matches(lot))) {
+        ids = await backlog.search({ q }, (lot) => !lot?.sale_id);
+      }
+      if (key !== this.#key || ids.length === 0) return;
       this.found = new Set(ids);
       this.#onFound();
     }, SEARCH_DELAY_MS);

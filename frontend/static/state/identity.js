@@ -4,7 +4,9 @@
 import { BIDDER_BYTES, CREATED_KEPT } from '../limits.js';
 import { bytesOf } from '../format/text.js';
 import { texts } from '../texts/texts.js';
-import { loadJson, loadText, onStoredByOthers, saveText } from './storage.js';
+import {
+  loadForTab, loadJson, loadText, onStoredByOthers, saveForTab, saveText,
+} from './storage.js';
 
 const NAME = 'gavel.name';
 const ME = 'gavel.me';
@@ -18,17 +20,20 @@ const DESK = ['clerk', 'operator'];
 const GUESTS = ['bidder', 'seller'];
 
 // The browser stores the identity, so that the first view is right, and shares it between tabs.
+// Only a chosen name belongs to its tab, so that two windows can bid against each other. A new tab
+// begins with the name that was chosen last.
 export class Identity {
-  #chosenName = loadText(NAME) ?? '';
+  #chosenName = loadForTab(NAME) ?? loadText(NAME) ?? '';
+  #isKnown = loadJson(ME) !== null;
   #me = readMe(loadJson(ME));
   #created = readCreated();
   #listeners = new Set();
   #lastName = this.name;
 
   constructor() {
+    if (this.#chosenName !== '') saveForTab(NAME, this.#chosenName);
     onStoredByOthers((key) => {
-      if (key === NAME) this.#chosenName = loadText(NAME) ?? '';
-      else if (key === ME) this.#me = readMe(loadJson(ME));
+      if (key === ME) this.#me = readMe(loadJson(ME));
       else if (key === CREATED) this.#created = readCreated();
       else return;
       this.#notify();
@@ -63,6 +68,9 @@ export class Identity {
   // The name that the user entered last, for the next form that asks for it.
   get chosenName() { return this.account?.name || this.#chosenName; }
 
+  // False until the server has answered this browser. `open` mode is only assumed until then.
+  get isKnown() { return this.#isKnown; }
+
   // True if everybody may bid under any name.
   get isOpenMode() { return this.#me.access === 'open'; }
   get isOperator() { return this.account?.role === 'operator'; }
@@ -76,8 +84,10 @@ export class Identity {
     return this.isOperator || (this.isAtDesk && GUESTS.includes(role));
   }
 
+  // In `open` mode, the server lets anybody close a lot that has no seller.
   mayClose(auction) {
-    return this.isOperator || (auction.sale_id === null && this.sells(auction));
+    const isFree = this.isOpenMode && !auction.rules?.seller;
+    return this.isOperator || (auction.sale_id === null && (isFree || this.sells(auction)));
   }
 
   // In `open` mode lots have no seller; those that this browser created count as the user's.
@@ -174,6 +184,7 @@ export class Identity {
     const problem = nameProblem(name);
     if (problem !== null || name === this.#chosenName) return problem;
     saveText(NAME, name);
+    saveForTab(NAME, name);
     this.#chosenName = name;
     this.#notify();
     return null;
@@ -182,7 +193,8 @@ export class Identity {
   // me: the answer to GET /api/me.
   update(me) {
     const read = readMe(me);
-    if (JSON.stringify(read) === JSON.stringify(this.#me)) return;
+    if (this.#isKnown && JSON.stringify(read) === JSON.stringify(this.#me)) return;
+    this.#isKnown = true;
     saveText(ME, JSON.stringify(read));
     this.#me = read;
     this.#notify();

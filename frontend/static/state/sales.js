@@ -173,6 +173,15 @@ function isRunning({ state }) {
 }
 
 /**
+ * True for a house without accounts and sales. Its list of lots is also the place to create, bid
+ * and close.
+ * @param {Pick<Model, 'identity' | 'sales'>} model
+ */
+export function isPlainHouse({ identity, sales }) {
+  return identity.isKnown && identity.isOpenMode && sales.loaded && sales.all.length === 0;
+}
+
+/**
  * True if the organiser has given the sale a public page.
  * @param {Sale | null} sale
  */

@@ -9,14 +9,14 @@ import { pathOf } from '../parts/lot_image.js';
 import { itemsTabOf, listHashOf, saleHashOf } from '../parts/sale_words.js';
 import { readableAccent, USUAL_ACCENT } from '../state/house.js';
 import { mayOpen, PAGES } from '../state/pages.js';
-import { isAnnounced } from '../state/sales.js';
+import { isAnnounced, isPlainHouse } from '../state/sales.js';
 import { texts } from '../texts/texts.js';
 
 const NAME_SHOWN = 24;
 // Longer names of a house are set in smaller type.
 const LONG_HOUSE = 20;
-// In a sale these leave the navigation for the footer, since guests do not need them.
-const RARE_SECTIONS = ['sell', 'history', 'operators'];
+// These move from the navigation to the footer where the user does not need them.
+const RARE_SECTIONS = ['mine', 'sell', 'history', 'operators', 'api'];
 
 export class Masthead {
   #links = document.querySelectorAll('.nav a');
@@ -26,6 +26,7 @@ export class Masthead {
   #house = document.getElementById('house');
   #logo = document.getElementById('logo');
   #staff = document.querySelector('.nav [data-section="operators"]');
+  #api = document.querySelector('.nav [data-section="api"]');
   #brand = document.querySelector('.brand');
   #nav = document.querySelector('.nav');
   #footer = document.querySelector('.footer-links');
@@ -88,7 +89,11 @@ export class Masthead {
       lead(link, hashes[section]);
       if (section === 'give' && give !== null) setText(link, itemsTabOf(sale));
     }
-    const isRare = (section) => sale !== null && (section === 'history' || !identity.account);
+    const isRare = (section) => {
+      if (sale !== null) return section === 'history' || (section !== 'mine' && !identity.account);
+      if (!isPlainHouse(this.#model) || identity.account !== null) return false;
+      return section === 'sell' || (section === 'mine' && identity.name === '');
+    };
     const drawn = RARE_SECTIONS.map(isRare).join();
     if (drawn === this.#rareDrawn) return;
     this.#rareDrawn = drawn;
@@ -122,12 +127,18 @@ export class Masthead {
       if (page !== undefined) link.hidden = !mayOpen(page, identity);
     }
     const isClerk = identity.isAtDesk && !identity.isOperator;
-    setText(this.#staff, isClerk ? texts.shell.desk : texts.shell.operators);
+    const isPlain = isPlainHouse(this.#model);
+    setData(document.body, 'plain', String(isPlain));
+    this.#api.hidden = !isPlain;
+    // Without an account, the status is all that the staff's pages show.
+    const staff = isPlain && identity.account === null ? texts.shell.status : texts.shell.operators;
+    setText(this.#staff, isClerk ? texts.shell.desk : staff);
     const choosesName = identity.isOpenMode && identity.account === null;
     this.#name.hidden = !choosesName;
     this.#account.hidden = choosesName;
     const name = shortened(identity.name, NAME_SHOWN);
     setText(this.#name, name || texts.shell.yourName);
+    setData(this.#name, 'before', name === '' ? '' : texts.shell.biddingAs);
     this.#name.setAttribute('aria-label',
       texts.shell.nameLabel({ name: name || texts.shell.nameMissing }));
     this.#drawAccount(identity);

@@ -8,7 +8,8 @@ declare module '*/backlog.js' {
     need(saleId: string | null): void;
     has(saleId: string | null): boolean;
     lacks(saleId: string | null): boolean;
-    search(filter: import('*/reads.js').LotFilter): Promise<string[]>;
+    search(filter: import('*/reads.js').LotFilter, isWanted?: (lot: Api.Auction) => boolean):
+      Promise<string[]>;
   }
 }
 
@@ -117,6 +118,7 @@ declare module '*/writes.js' {
   function write<Answer = unknown>(method: Method, path: string, fields: object | null,
     onRetry?: () => void, ownKey?: string | null, headers?: { 'If-Match'?: string },
   ): Promise<{ answer: Answer; receipt: string | null; tag: string | null }>;
+  function createAuction(fields: Api.NewAuction, onRetry: () => void): Promise<Api.OneAuction>;
   function onBidPlaced(listener: (isSecret: boolean) => void): void;
   function pause(milliseconds: number): Promise<void>;
   function newIdempotencyKey(): string;

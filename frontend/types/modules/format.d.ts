@@ -40,6 +40,7 @@ declare module '*/locale.js' {
   function formatChoices(items: string[]): string;
   function formatDay(unixSeconds: number, timeZone: string | undefined): string;
   function formatEventTime(unixSeconds: number, timeZone: string | undefined): string;
+  function formatDuration(wholeSeconds: number): string;
   function formatRelative(seconds: number): string;
   function formatFullTime(unixSeconds: number): string;
   function formatTime(unixSeconds: number): string;

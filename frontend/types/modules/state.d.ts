@@ -47,6 +47,7 @@ declare module '*/identity.js' {
     hasLimitByTicket(saleId: string): boolean;
     readonly saleIds: string[];
     readonly mayRegister: boolean;
+    readonly isKnown: boolean;
     readonly isOpenMode: boolean;
     readonly isOperator: boolean;
     readonly isAtDesk: boolean;
@@ -96,6 +97,7 @@ declare module '*/rules.js' {
   function isPaused(lot: Lot): boolean;
   function isScheduled(lot: Lot): boolean;
   function isSealed(lot: Lot): boolean;
+  function isSeller(lot: Lot, identity: Model['identity']): boolean;
 }
 
 declare module '*/settlement.js' {
@@ -123,7 +125,8 @@ declare module '*/store.js' {
   class Store {
     readonly loaded: boolean;
     readonly auctions: ReadonlyMap<string, Lot>;
-    readonly events: { event: LotEvent }[];
+    readonly events: { serial: number; event: LotEvent }[];
+    readonly totals: { auctions: number; open: number; bids: number };
     auction(id: string | null): Lot | undefined;
     clear(): void;
     readonly truncated: boolean;
@@ -131,6 +134,7 @@ declare module '*/store.js' {
     addAuctions(auctions: Api.Auction[], more?: number): void;
     putWritten(auctions: Api.Auction[], index: bigint): void;
     hasReached(index: bigint): boolean;
+    redraw(id: string): void;
     discardSale(saleId: string): void;
     listen(listener: {
       auction?: (before: Lot | undefined, after: Lot) => void;

@@ -27,6 +27,21 @@ declare module '*/auction_card.js' {
   function stateOf(auction: Lot): string;
 }
 
+declare module '*/auction_actions.js' {
+  class CloseAction {
+    constructor(id: string, identity: Model['identity'], action: string);
+    readonly root: HTMLElement;
+    draw(auction: Lot): void;
+  }
+}
+
+declare module '*/ask_amount.js' {
+  function askAmount(read: { problem?: string; choices?: number[] }, currency: string | null):
+    Promise<number | null>;
+  function confirmBid(amount: number, currency: string | null, reason: string): Promise<boolean>;
+  function confirmIfFarAbove(amount: number, auction: Lot): Promise<boolean>;
+}
+
 declare module '*/bids_page.js' {
   class BidReceipts {
     constructor(model: Model, requestDraw: () => void);
@@ -51,18 +66,22 @@ declare module '*/purchases_page.js' {
 }
 
 declare module '*/ask_name.js' {
-  function askName(identity: Model['identity']): Promise<unknown>;
+  function askName(identity: Model['identity'], reason?: string): Promise<boolean>;
   function identifyBidder(identity: Model['identity']): Promise<string | null>;
 }
 
 declare module '*/send_bid.js' {
   function sendBid(auctionId: string, bid: Api.NewBid, identity: Model['identity'],
     current: () => Lot, onRetry: OnRetry,
-  ): Promise<{ accepted: boolean; isTooLow?: boolean; resultFor(lot: Lot): { words: string } }>;
+  ): Promise<{
+    accepted: boolean; isTooLow?: boolean; isTemporary: boolean;
+    resultFor(lot: Lot): { words: string; outcome: string };
+  }>;
 }
 
 declare module '*/event_words.js' {
   function plainSentenceOf(event: LotEvent, auction: Lot): string;
+  function sentenceWithLot(event: LotEvent, auction: Lot | undefined): (Node | string)[];
 }
 
 declare module '*/notices.js' {

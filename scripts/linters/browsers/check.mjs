@@ -21,7 +21,7 @@ const OPTIONAL = [
   // The declaration before has a prefix, or an older unit.
   [/user-select|hyphens|text-size-adjust|units_dynamic/, /(account|page)\.css/],
   // Pages keep the one column that phones have, and a lot without a picture shows its number.
-  [/^css\.[\w-]+\.container/, /(auction_page|auctions|event|forms|parts)\.css/],
+  [/^css\.[\w-]+\.container/, /(auction_page|auctions|event|forms|parts|plain)\.css/],
   // A gap stays above the cover.
   [/selectors\.has/, /event\.css/],
   // The browser's own margins apply.

@@ -1,10 +1,12 @@
 // Questions about the amount of a bid before it is sent.
 
 import { formatMoneyBriefly } from '../../format/locale.js';
+import { FAR_ABOVE } from '../../limits.js';
 import { choiceButtons } from '../../parts/amount_field.js';
 import { confirm, opened } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
 import { guarded } from '../../parts/press_guard.js';
+import { nextBids } from '../../state/next_bids.js';
 import { texts } from '../../texts/texts.js';
 
 // For a text with two meanings. question and choices: the problem and the choices of readAmount().
@@ -34,6 +36,15 @@ export function confirmPurchase(price, currency, cost) {
       cost === null ? '' : ` ${texts.actions.youPay({ price: cost })}`),
     action: texts.bid.buyFor({ price: written }),
   });
+}
+
+// Resolves with true if the amount is near the lot's next bid, or if the user wants to bid it.
+export async function confirmIfFarAbove(amount, auction) {
+  const { currency } = auction;
+  const [next = Infinity] = nextBids(auction, 1);
+  if (amount < FAR_ABOVE * next) return true;
+  return confirmBid(amount, currency,
+    texts.bid.farAbove({ next: formatMoneyBriefly(next, currency) }));
 }
 
 // For an amount that is probably an error. Resolves with true if the user wants to bid it.

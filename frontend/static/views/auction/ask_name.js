@@ -11,15 +11,15 @@ export async function identifyBidder(identity) {
   return identity.name;
 }
 
-// Resolves with true if the user has entered a name.
-export async function askName(identity) {
+// Resolves with true if the user has entered a name. reason: why the page asks again.
+export async function askName(identity, reason = '') {
   const name = new Field(texts.shell.yourName, element('input', {
     name: 'bidder', value: identity.name, maxLength: 255, autocomplete: 'nickname',
   }), texts.account.nameKept);
   const title = element('h2', { id: 'name-title', textContent: texts.account.whoBids });
   const warning = element('p', {
-    className: 'note', hidden: identity.name !== '',
-    textContent: texts.account.namesAreFree,
+    className: 'note', hidden: identity.name !== '' && reason === '',
+    textContent: reason || texts.account.namesAreFree,
   });
   const cancel = element('button', {
     className: 'button', type: 'button', textContent: texts.shell.cancel,

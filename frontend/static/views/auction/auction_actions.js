@@ -55,11 +55,7 @@ export class AuctionActions {
           onRetry);
       },
     });
-    this.#close = new ConfirmedAction({
-      action: texts.actions.close, title: texts.actions.closeTitle,
-      busyWords: texts.actions.closing, warning: texts.actions.closeWarning, danger: true,
-      perform: (onRetry) => changeAuction(id, 'close', {}, onRetry),
-    });
+    this.#close = new CloseAction(id, identity, texts.actions.close);
     this.#cancel = new ConfirmedAction({
       action: texts.actions.cancel, title: texts.actions.cancelTitle,
       busyWords: texts.actions.cancelling, warning: texts.actions.cancelWarning, danger: true,
@@ -91,12 +87,33 @@ export class AuctionActions {
       possible: open && rules?.retractions === true && hasBids(auction) && identity.isOperator,
       name, outcome: texts.actions.retractOutcome,
     });
-    this.#close.draw({
-      possible: isOpen(auction) && identity.mayClose(auction),
-      name, outcome: closingResult(auction),
-    });
+    this.#close.draw(auction);
     this.#cancel.draw({
       possible: isOpen(auction) && identity.isOperator, name, outcome: withdrawalResult(auction),
+    });
+  }
+}
+
+// The button that closes a lot, also on its card.
+export class CloseAction {
+  #identity;
+  #action;
+
+  // action: the text of the button.
+  constructor(id, identity, action) {
+    this.#identity = identity;
+    this.#action = new ConfirmedAction({
+      action, title: texts.actions.closeTitle,
+      busyWords: texts.actions.closing, warning: texts.actions.closeWarning, danger: true,
+      perform: (onRetry) => changeAuction(id, 'close', {}, onRetry),
+    });
+    this.root = this.#action.root;
+  }
+
+  draw(auction) {
+    this.#action.draw({
+      possible: isOpen(auction) && this.#identity.mayClose(auction),
+      name: shortened(auction.name, TEXT_SHOWN), outcome: closingResult(auction),
     });
   }
 }

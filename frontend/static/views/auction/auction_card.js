@@ -9,8 +9,10 @@ import { notesOf } from '../../parts/lot_notes.js';
 import { hashOf } from '../../parts/router.js';
 import { standingWordOf } from '../../parts/standing.js';
 import { WatchButton } from '../../parts/watch_button.js';
-import { countedBids, isOpen, isSold, lotNumberOf } from '../../state/auction.js';
+import { displayName } from '../../state/account_names.js';
+import { countedBids, isOpen, isSold, lotNumberOf, winnerOf } from '../../state/auction.js';
 import { fallenPrice, isPaused, isScheduled, isSealed } from '../../state/rules.js';
+import { isPlainHouse } from '../../state/sales.js';
 import { texts } from '../../texts/texts.js';
 
 // The widths of a card in auctions.css.
@@ -28,18 +30,25 @@ export class AuctionCard {
   #price = element('span', { className: 'price' });
   #standing = element('span', { className: 'badge badge-standing' });
   #state = element('span', { className: 'card-state' });
+  #leader = element('span', { className: 'card-leader data' });
   #watch;
+  #isInList;
+  #isPlain = false;
+  #quick = null; // the controls for bidding and closing
   #selling = null; // the links for the lot's seller
 
-  constructor(auctionId, model) {
+  // isInList: in the main list, where the cards of a plain house have controls.
+  constructor(auctionId, model, isInList = false) {
     this.#model = model;
+    this.#isInList = isInList;
     this.#watch = new WatchButton(model);
     this.#link.href = hashOf(['auctions', auctionId]);
     const name = element('h3', { className: 'card-name', id: newId('auction') }, this.#link);
     const words = element('div', { className: 'card-words' },
       element('p', { className: 'card-line' }, this.#number, this.#time),
       name, this.#note,
-      element('p', { className: 'card-line' }, this.#price, this.#standing, this.#state));
+      element('p', { className: 'card-line' },
+        this.#price, this.#standing, this.#leader, this.#state));
     this.root = element('article', { className: 'card' },
       this.#image.root, words, this.#watch.root);
     this.root.setAttribute('aria-labelledby', name.id);
@@ -50,6 +59,7 @@ export class AuctionCard {
   draw(auction) {
     const before = this.#auction;
     this.#auction = auction;
+    this.#isPlain = this.#isInList && isPlainHouse(this.#model);
     this.#image.draw(auction);
     setText(this.#number, numberOf(auction) || shortened(auction.category, TEXT_SHOWN));
     if (before?.name !== auction.name) setText(this.#link, shortened(auction.name, TEXT_SHOWN));
@@ -58,12 +68,13 @@ export class AuctionCard {
     setData(this.root, 'picture', String(auction.images.length > 0));
     const standing = this.#model.standings.of(auction);
     this.#standing.hidden = standing === null;
-    this.#state.hidden = standing !== null;
+    this.#state.hidden = standing !== null && !(this.#isPlain && isOpen(auction));
     setText(this.#standing, standingWordOf(standing, auction));
     setData(this.#standing, 'standing', standing ?? '');
     setText(this.#state, stateOf(auction));
     this.#watch.draw(auction);
     this.#drawSelling(auction);
+    this.#drawPlain(auction);
     this.tick();
     if (before !== null && isOpen(auction) && countedBids(auction) > countedBids(before)) {
       this.root.classList.add('is-raised');
@@ -80,6 +91,27 @@ export class AuctionCard {
     this.#selling?.draw(auction);
   }
 
+  // QuickActions is missing until the deferred features are loaded.
+  #drawPlain(auction) {
+    const { identity, QuickActions } = this.#model;
+    setData(this.root, 'sold', String(isSold(auction)));
+    this.#leader.hidden = !this.#isPlain;
+    if (!this.#isPlain) {
+      this.#quick?.root.remove();
+      this.#quick = null;
+      return;
+    }
+    const leader = isOpen(auction) ? auction.highest_bidder : winnerOf(auction);
+    const name = identity.is(leader) ? texts.plain.you : shortened(displayName(leader), TEXT_SHOWN);
+    const count = isOpen(auction) ? '' : texts.list.bidCount({ count: countedBids(auction) });
+    setText(this.#leader, [name, count].filter(Boolean).join(' · '));
+    if (this.#quick === null && QuickActions !== undefined) {
+      this.#quick = new QuickActions(auction, this.#model);
+      this.#watch.root.before(this.#quick.root);
+    }
+    this.#quick?.draw(auction);
+  }
+
   // Updates the time left, and the price of a Dutch lot.
   tick() {
     const auction = this.#auction;
@@ -92,7 +124,9 @@ export class AuctionCard {
     const isLast = isOpen(auction) && !isPaused(auction) && auction.closing_time > 0
       && remaining < SOON_SECONDS;
     setData(this.root, 'phase', isLast ? 'soon' : '');
-    setText(this.#time, timeOf(auction, remaining, now));
+    const time = timeOf(auction, remaining, now);
+    // Beside cards that count down, "Open" would not say what is different.
+    setText(this.#time, this.#isPlain && time === texts.lot.open ? texts.lot.noEnd : time);
   }
 }
 

@@ -8,11 +8,11 @@ import { saleNameOf } from '../../parts/sale_words.js';
 import { VirtualGrid } from '../../parts/virtual_grid.js';
 import { formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
-import { CATEGORIES_SHOWN, REORDER_MS } from '../../limits.js';
+import { CALM_FROM_LOTS, CATEGORIES_SHOWN, REORDER_MS } from '../../limits.js';
 import {
   categoryKey, countCategories, FIRST_SORT, inCategory, inOrder, LIVE_SORTS, matcher, SORTS,
 } from '../../state/list_order.js';
-import { NO_SALE } from '../../state/sales.js';
+import { isPlainHouse, NO_SALE } from '../../state/sales.js';
 import { texts } from '../../texts/texts.js';
 import { AuctionCard } from './auction_card.js';
 import { SaleHead } from './sale_head.js';
@@ -22,6 +22,7 @@ const IN_CATEGORY = 'in ';
 const CATEGORY_SHOWN = 40;
 const CHOICES = [ALL, 'watching'];
 const POINTED_AT_MS = 3_000;
+const CARDS_IN_SIGHT = 4;
 
 export class AuctionList {
   #model;
@@ -35,9 +36,12 @@ export class AuctionList {
   #empty = document.getElementById('auctions-empty');
   #gridRoot = document.getElementById('auction-grid');
   #truncated = document.getElementById('truncated');
+  #foundOutside = document.getElementById('found-outside');
   #grid;
+  #plain = null; // the other parts of the page in a plain house
   #saleHead;
   #serverSearch;
+  #subject = null; // what the list shows: a sale's id, 'plain', or '' for other lots without a sale
   #path = ['auctions'];
   #chosenSort = null; // null: the usual order of this list
   #choice = ALL; // a name of #choices
@@ -54,7 +58,7 @@ export class AuctionList {
     this.#model = model;
     this.#requestDraw = requestDraw;
     this.#grid = new VirtualGrid(
-      this.#gridRoot, (id) => new AuctionCard(id, model), requestDraw);
+      this.#gridRoot, (id) => new AuctionCard(id, model, true), requestDraw);
     this.#search.addEventListener('input', () => this.#applyQuery());
     this.#sort.addEventListener('change', () => {
       this.#chosenSort = this.#sort.value;
@@ -114,25 +118,29 @@ export class AuctionList {
 
   close() {
     clearTimeout(this.#timer);
+    this.#plain?.draw(false);
   }
 
   // changes: from Store.takeChanges().
   draw(changes) {
     const { store } = this.#model;
-    if (changes.all && this.#drawHead()) this.#reorder();
+    if ((changes.all || changes.people) && this.#drawHead()) this.#reorder();
+    this.#drawPlain();
     this.#serverSearch.ask(this.#search.value, this.#category);
     this.#truncated.hidden = !this.#isTruncated;
     if (changes.all || changes.arrived || changes.ends) this.#outdated = true;
     const hasChanged = changes.people || changes.ids.size > 0;
     if (hasChanged && LIVE_SORTS.has(this.#sort.value)) this.#outdated = true;
     const wait = this.#orderedAt + REORDER_MS - performance.now();
-    const isNow = wait <= 0 || changes.all || changes.arrived;
+    const isShort = this.#listed.length < CALM_FROM_LOTS;
+    const isNow = wait <= 0 || changes.all || (changes.arrived && isShort);
     if (this.#outdated && isNow && !this.#keepsOrder) this.#reorder();
     else if (this.#outdated) this.#drawAgainIn(Math.max(wait, REORDER_MS / 4));
 
     const lots = this.#listed.map((id) => store.auction(id)).filter((lot) => lot !== undefined);
     this.#gridRoot.hidden = lots.length === 0; // a feed without articles is invalid
     this.#grid.draw(lots, changes.all || changes.people ? null : changes.ids);
+    this.#foundOutside.hidden = this.#model.sales.current === null || lots[0]?.sale_id !== null;
     this.#empty.hidden = lots.length > 0;
     if (lots.length === 0) setText(this.#empty, this.#emptyMessage());
     this.#drawNewAuctions();
@@ -141,19 +149,40 @@ export class AuctionList {
 
   tick() {
     for (const card of this.#grid.cards) card.tick();
+    this.#plain?.tick();
   }
 
-  // Returns true if the list shows another sale than before.
+  // PlainList is missing until the deferred features are loaded.
+  #drawPlain() {
+    const { PlainList } = this.#model;
+    const isPlain = isPlainHouse(this.#model);
+    if (isPlain && this.#plain === null && PlainList !== undefined) {
+      this.#plain = new PlainList(this.#root, this.#model, (id) => this.#reveal(id));
+    }
+    this.#plain?.draw(isPlain);
+  }
+
+  // Brings a lot that the user has just created to the top of the screen.
+  #reveal(id) {
+    this.#search.value = '';
+    this.#choice = ALL;
+    this.#reorder();
+    if (this.#listed.indexOf(id) >= CARDS_IN_SIGHT) this.#chosenSort = 'newest';
+    this.#drawHead();
+    this.#applyQuery();
+  }
+
+  // Returns true if the list shows another sale than before, or needs another layout.
   #drawHead() {
     const { current, chosen } = this.#model.sales;
-    const before = this.#root.dataset.sale;
-    setData(this.#root, 'sale', current?.id ?? '');
+    const before = this.#subject;
+    this.#subject = current?.id ?? (isPlainHouse(this.#model) ? 'plain' : '');
     setText(this.#title, this.title);
     const kind = current === null && chosen === null ? 'auctions' : 'sale';
     setData(this.#root, 'kind', kind);
     this.#saleHead.draw();
     this.#sort.value = this.#chosenSort ?? this.#usualSort;
-    return before !== this.#root.dataset.sale;
+    return before !== this.#subject;
   }
 
   get #usualSort() {
@@ -186,13 +215,14 @@ export class AuctionList {
     return all.filter((lot) => lot.sale_id === saleId);
   }
 
-  // True while the user has scrolled down, points at a card or has focused one. Cards must not move
-  // then.
+  // True while the user has scrolled down, points at a card, has focused one or answers a dialog.
+  // Cards must not move then.
   get #keepsOrder() {
     if (this.#listed.length === 0) return false;
     if (this.#gridRoot.getBoundingClientRect().top < 0) return true;
     if (performance.now() - this.#pointedAt < POINTED_AT_MS) return true;
-    return this.#gridRoot.contains(document.activeElement);
+    return this.#gridRoot.contains(document.activeElement)
+      || document.activeElement?.closest('dialog') != null;
   }
 
   // The part of the address for the list as it is.
@@ -221,17 +251,23 @@ export class AuctionList {
     const all = this.#lots;
     const pictured = all.filter(({ images }) => images.length > 0).length;
     const isEnough = this.#model.sales.current === null ? 2 * pictured > all.length : pictured > 0;
-    setData(this.#gridRoot, 'layout', isEnough ? 'tiles' : 'rows');
+    const layout = isEnough ? 'tiles' : 'rows';
+    setData(this.#gridRoot, 'layout', isPlainHouse(this.#model) ? 'plain' : layout);
     this.#listedIds = new Set(this.#listed);
     this.#orderedAt = performance.now();
     this.#outdated = false;
   }
 
-  // The lots of the choice that match the search.
+  // The lots of the choice that match the search, or else those that the server has found outside
+  // the sale.
   get #found() {
     const matches = matcher(this.#search.value);
     this.#serverSearch.ask(this.#search.value, this.#category);
-    return this.#chosen.filter((lot) => matches(lot) || this.#serverSearch.found.has(lot.id));
+    const { found } = this.#serverSearch;
+    const lots = this.#chosen.filter((lot) => matches(lot) || found.has(lot.id));
+    if (lots.length > 0 || this.#choice !== ALL) return lots;
+    return [...found].map((id) => this.#model.store.auction(id))
+      .filter((lot) => lot?.sale_id === null);
   }
 
   get #chosen() {
@@ -285,6 +321,7 @@ export class AuctionList {
     if (sales.loaded && this.#isSaleUnknown) return texts.sales.missing;
     if (!store.loaded || !sales.loaded) return texts.list.waiting;
     if (this.#lots.length === 0) {
+      if (isPlainHouse(this.#model)) return texts.list.waiting; // until the welcome replaces it
       const isComplete = !store.truncated || backlog?.has(sales.current?.id ?? null);
       return isComplete || this.#isTruncated ? texts.list.none : texts.list.waiting;
     }

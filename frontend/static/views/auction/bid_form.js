@@ -9,7 +9,7 @@ import { formatForField, readAmount } from '../../format/amounts.js';
 import { formatFullTime, formatMoneyBriefly } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import {
-  APPROVAL_POLL_MS, DOUBLE_PRESS_MS, FAR_ABOVE, NEXT_BIDS_SHOWN, TEXT_SHOWN,
+  APPROVAL_POLL_MS, DOUBLE_PRESS_MS, NEXT_BIDS_SHOWN, TEXT_SHOWN,
 } from '../../limits.js';
 import { admissionWords, CardLink } from '../../parts/card_words.js';
 import { element, newId, setText } from '../../parts/element.js';
@@ -28,7 +28,7 @@ import { nextBids } from '../../state/next_bids.js';
 import { highestOffer } from '../../state/receipts.js';
 import { fallenPrice, isPaused, isScheduled, isSealed, isSeller } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
-import { askAmount, confirmBid, confirmPurchase } from './ask_amount.js';
+import { askAmount, confirmBid, confirmIfFarAbove, confirmPurchase } from './ask_amount.js';
 import { identifyBidder } from './ask_name.js';
 import { leastBidInWords, sendBid } from './send_bid.js';
 
@@ -365,10 +365,7 @@ export class BidForm {
     if (this.#leads && !rules?.proxy) {
       return confirmBid(amount, currency, texts.bid.againstYourself);
     }
-    const [next = Infinity] = nextBids(this.#auction, 1);
-    if (amount < FAR_ABOVE * next) return true;
-    return confirmBid(amount, currency,
-      texts.bid.farAbove({ next: formatMoneyBriefly(next, currency) }));
+    return confirmIfFarAbove(amount, this.#auction);
   }
 
   // Returns null if it is unknown.

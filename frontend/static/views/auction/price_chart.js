@@ -101,10 +101,14 @@ export class PriceChart {
       svgElement('text', { x: left - 8, y: scale.y(price) + 4, 'text-anchor': 'end' },
         formatMoneyShortly(price, this.#currency)),
     ]);
-    const times = timeTicks(scale).map(({ time, anchor }) => (
+    const label = ({ time, anchor = 'start' }) => (
       svgElement('text', { x: scale.x(time), y: bottom + 20, 'text-anchor': anchor },
-        formatTick(time, scale.end - scale.begin))));
-    this.#grid.replaceChildren(...prices, ...times);
+        formatTick(time, scale.end - scale.begin)));
+    // The width of a label depends on the span, the language and the size of the text.
+    const samples = [label({ time: scale.begin }), label({ time: scale.end })];
+    this.#grid.replaceChildren(...samples);
+    const width = Math.max(...samples.map((sample) => sample.getComputedTextLength()));
+    this.#grid.replaceChildren(...prices, ...timeTicks(scale, width).map(label));
   }
 
   #point(event) {
@@ -168,10 +172,11 @@ export class PriceChart {
   }
 }
 
-// Null if the server does not say it: the lot has no end.
-function beginOf({ closing_time: end, duration_seconds: duration, rules }) {
+// Null if the server does not say it: the lot has no end, or it was closed, bought or withdrawn
+// before its end, which replaces the closing time but not the duration.
+function beginOf({ closing_time: end, duration_seconds: duration, rules, status }) {
   if (rules?.opens_at > 0) return rules.opens_at;
-  return end > 0 && duration > 0 ? end - duration : null;
+  return status !== 'CLOSED' && end > 0 && duration > 0 ? end - duration : null;
 }
 
 // x(time) and y(price) return pixels, timeAt(x) is the inverse of x().
@@ -226,10 +231,15 @@ export function priceTicks({ floor, ceiling }) {
   return ticks;
 }
 
-const WIDTH_OF_A_TIME = 150;
+const MAX_TIME_PARTS = 4;
+// In widths of a label: the first part holds a whole label and half of the next, and a gap.
+const WIDTH_OF_A_PART = 2.2;
 
-function timeTicks({ begin, end, left, right }) {
-  const parts = Math.max(1, Math.min(4, Math.floor((right - left) / WIDTH_OF_A_TIME)));
+// The labels show whole seconds, so a part is at least one second long.
+function timeTicks({ begin, end, left, right }, labelWidth) {
+  const parts = Math.floor(
+    Math.min(MAX_TIME_PARTS, end - begin, (right - left) / (WIDTH_OF_A_PART * labelWidth)));
+  if (parts === 0) return [{ time: begin, anchor: 'start' }];
   return Array.from({ length: parts + 1 }, (_, i) => {
     const middle = i === parts ? 'end' : 'middle';
     return { time: begin + ((end - begin) * i) / parts, anchor: i === 0 ? 'start' : middle };

@@ -1,14 +1,17 @@
 // Describes an event in a sentence of the user's language.
 
-import { formatMoney, formatTime } from '../../format/locale.js';
+import { formatMoney, formatMoneyBriefly, formatTime } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN } from '../../limits.js';
 import { correctionInWords } from '../../parts/correction_words.js';
 import { element } from '../../parts/element.js';
 import { actWords } from '../../parts/live_words.js';
 import { displayName } from '../../state/account_names.js';
-import { correctionAt } from '../../state/auction.js';
+import { correctionAt, winnerOf } from '../../state/auction.js';
 import { texts } from '../../texts/texts.js';
+
+const NAME_SHOWN = 40;
+const SENTENCE_SHOWN = 120;
 
 export const EVENT_TYPES = {
   created: texts.history.created, edited: texts.history.edited, opened: texts.history.opened,
@@ -26,6 +29,30 @@ export function sentenceOf(event, auction) {
 
 export function plainSentenceOf(event, auction) {
   return wordsOf(event, auction, (value) => value);
+}
+
+// For a short list without a column for the lot. Returns nodes and strings for append().
+export function sentenceWithLot(event, auction) {
+  const { event_type: type, bid, payload } = event;
+  const lot = element('span', { className: 'data' },
+    shortened(auction?.name ?? `#${event.auction_id}`, NAME_SHOWN));
+  const person = (name) => (
+    element('strong', { className: 'data' }, shortened(displayName(name), NAME_SHOWN)));
+  const money = (amount) => formatMoneyBriefly(amount, auction?.currency);
+  if (bid !== null) {
+    return texts.plain.eventBid({ bidder: person(bid.bidder), amount: money(bid.amount), lot });
+  }
+  if (type === 'created' && auction !== undefined && !auction.rules?.opens_at) {
+    return texts.plain.eventOpened({ lot, amount: money(auction.starting_bid) });
+  }
+  // After a correction, the lot's price is no longer that of the event's winner.
+  const isWon = ['closed', 'ended'].includes(type) && payload !== '';
+  if (isWon && auction !== undefined && winnerOf(auction) === payload) {
+    const amount = money(auction.rules?.price ?? auction.current_bid);
+    return texts.plain.eventSold({ lot, winner: person(payload), amount });
+  }
+  return texts.plain.eventOther({ lot, event: element('span', { className: 'data' },
+    shortened(plainSentenceOf(event, auction), SENTENCE_SHOWN)) });
 }
 
 // marked(value) returns the node or string that stands for a name, an amount or a time.
