@@ -13,7 +13,6 @@ namespace gavel::off_site {
 namespace {
 
 // A house that changes and copies every few hours, and cleans up as rarely as the schedule allows.
-// It keeps nothing but its snapshots, so each clean-up is like one after a restart.
 class CopyingHouse {
   public:
     static constexpr std::int64_t hour = 3'600;
@@ -24,12 +23,17 @@ class CopyingHouse {
     void run(std::int64_t seconds) {
         for (const std::int64_t end_s = true_s_ + seconds; true_s_ < end_s;) {
             true_s_ += 3 * hour;
+            steady_s_ += 3 * hour;
             copy();
             if (true_s_ - cleaned_s_ >= 30 * hour) clean_up();
         }
     }
     // After a start or a jump of the clock, a copy and a clean-up are due at once.
     void stay_off(std::int64_t seconds) {
+        clock_ = {};
+        sleep(seconds);
+    }
+    void sleep(std::int64_t seconds) {
         true_s_ += seconds;
         copy();
         clean_up();
@@ -37,6 +41,10 @@ class CopyingHouse {
     void set_clock(std::int64_t error_s) {
         error_s_ = error_s;
         stay_off(1);
+    }
+    void set_clock_while_running(std::int64_t error_s) {
+        error_s_ = error_s;
+        sleep(1);
     }
 
     std::int64_t now() const { return true_s_; }
@@ -56,6 +64,7 @@ class CopyingHouse {
 
   private:
     void copy() {
+        clock_.follow(true_s_ + error_s_, steady_s_);
         all_.push_back({std::to_string(true_s_),
                         true_s_ + error_s_,
                         "house",
@@ -64,14 +73,16 @@ class CopyingHouse {
     }
     void clean_up() {
         cleaned_s_ = true_s_;
-        for (const std::string& id : expired_ids(all_, "house", true_s_ + error_s_)) {
+        for (const std::string& id : expired_ids(all_, "house", clock_.now_s())) {
             std::erase_if(all_, [&id](const Snapshot& one) { return one.id == id; });
         }
     }
 
     std::int64_t true_s_ = 20'000 * day;
     std::int64_t error_s_ = 0;
+    std::int64_t steady_s_ = 0;
     std::int64_t cleaned_s_ = 0;
+    RetentionClock clock_;
     Snapshots all_;
 };
 
@@ -93,7 +104,32 @@ TEST_CASE("retention: a clock that jumps far ahead removes no earlier snapshot f
     }
 }
 
-TEST_CASE("retention: a smaller jump removes only what an outage of that length must remove") {
+TEST_CASE("retention: a jump of any size while the server runs costs no daily snapshot") {
+    for (const std::int64_t days : {1, 10, 31, 34, 40, 3'650}) {
+        CAPTURE(days);
+        CopyingHouse house;
+        const std::int64_t jumped = house.now();
+        const auto daily = [&] { return house.count(jumped - 26 * a_day, jumped - 3 * a_day); };
+        house.sleep(1);
+        const std::int64_t before = daily();
+        REQUIRE(before >= 22);
+        house.set_clock_while_running(days * a_day);
+        CHECK(daily() == before);
+        house.run(3 * a_day - 6 * CopyingHouse::hour);
+        house.sleep(1);
+        CHECK(daily() == before);
+        CHECK(house.stay_of_name(jumped) <= 35 * a_day);
+    }
+}
+
+TEST_CASE("retention: a laptop that sleeps for most of each day removes an erased name in time") {
+    CopyingHouse house;
+    const std::int64_t erased = house.now();
+    for (int day = 0; day < 35; ++day) house.sleep(a_day);
+    CHECK(house.count(0, erased) == 0);
+}
+
+TEST_CASE("retention: after a restart, a smaller jump removes only what an outage must remove") {
     CopyingHouse house;
     house.stay_off(1);
     const std::int64_t jumped = house.now();

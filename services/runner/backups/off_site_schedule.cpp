@@ -83,10 +83,11 @@ void OffSiteSchedule::follow_settings(const OffSiteSettings& settings, bool is_r
     if (settings != settings_ || !is_responsible) stop();
     settings_ = settings;
     is_responsible_ = is_responsible;
+    const std::int64_t steady_us = host_.loop().now_us();
+    retention_clock_.follow(now_s(), steady_us / 1'000'000);
 
     // A folder that is no longer updated would keep erased names. It stays for a while, because
     // this machine may soon lead again.
-    const std::int64_t steady_us = host_.loop().now_us();
     if (is_active() && copied_folder_ == own_folder()) own_folder_needed_us_ = steady_us;
     const bool is_unused =
         steady_us - own_folder_needed_us_ >= limits::unused_backup_seconds * 1'000'000;
@@ -213,8 +214,9 @@ void OffSiteSchedule::maintain() {
 }
 
 void OffSiteSchedule::clean_up() {
-    const auto job = [repository = repository_, log_id = house_.log_id, time_s = now_s()](
-                         Result& result, const std::stop_token& cancelled) {
+    const auto job = [repository = repository_, log_id = house_.log_id,
+                      time_s = retention_clock_.now_s()](Result& result,
+                                                         const std::stop_token& cancelled) {
         result.failure =
             diagnose_off_site([&] { repository->clean_up(log_id, time_s, cancelled); });
     };
