@@ -332,8 +332,8 @@ void export_to(const std::string& file, const std::string& log, bool is_public) 
 }
 
 // The help begins with this text. help2man makes a section of the manual page from "Examples:".
-constexpr const char* introduction =
-    R"(A distributed auction server. Without a command it runs all services, or the one that SERVICE names.
+constexpr const char* introduction = R"(A distributed auction server.
+Without a command it runs all services, or the one that SERVICE names.
 
 Examples:
   gavel                  run the server; its dashboard is at http://localhost:8080/
