@@ -98,6 +98,7 @@ void AccountsService::start() {
     deliveries_.start();
     if (audit_copier_) audit_copier_->start();
     if (first_machine_ != nullptr) read_ways_of_first_machine();
+    clock_ahead_s();  // later readings are compared with this first one
     delete_expired_later();
 }
 
@@ -290,8 +291,9 @@ void AccountsService::add_to_audit_log(const JSONRequest& request, const Respond
     }
     audit_rows_ += rows.size();
     answer_from(disk_, respond,
-                [rows = std::move(rows), now_us = host_.wall_clock_us()](AccountsStore& store) {
-                    store.add_to_audit_log(rows, now_us);
+                [rows = std::move(rows), now_us = host_.wall_clock_us(),
+                 ahead_s = clock_ahead_s()](AccountsStore& store) {
+                    store.add_to_audit_log(rows, now_us, ahead_s);
                     return no_content();
                 });
 }
@@ -323,11 +325,16 @@ void AccountsService::send_copy(const JSONRequest&, const Responder& respond) {
     });
 }
 
+std::int64_t AccountsService::clock_ahead_s() {
+    retention_clock_.follow(host_.wall_clock_us(), host_.loop().now_us());
+    return retention_clock_.ahead_s();
+}
+
 void AccountsService::delete_expired_later() {
     next_cleaning_ = host_.loop().call_after_ms(limits::audit_cleaning_ms, [this] {
         const bool queued = disk_.run(
-            [now_us = host_.wall_clock_us()](AccountsStore& store) {
-                store.add_to_audit_log({}, now_us);
+            [now_us = host_.wall_clock_us(), ahead_s = clock_ahead_s()](AccountsStore& store) {
+                store.add_to_audit_log({}, now_us, ahead_s);
                 store.mails().delete_expired(now_us);
                 store.older().delete_expired(now_us);
                 return true;

@@ -12,6 +12,7 @@
 #include "common/http/json_request_handler.h"
 #include "common/mail/mailer.h"
 #include "common/metrics/metrics_page.h"
+#include "common/runtime/retention_clock.h"
 #include "common/storage/exclusive_database.h"
 #include "services/accounts/accounts_store.h"
 #include "services/accounts/audit_copier.h"
@@ -111,6 +112,8 @@ class AccountsService : public JSONRequestHandler {
     void send_copy(const JSONRequest& request, const Responder& respond);
     // Deletes expired rows, also while no new ones arrive.
     void delete_expired_later();
+    // By how much the wall clock has recently jumped ahead.
+    std::int64_t clock_ahead_s();
 
     Host& host_;
     ServiceClient* const first_machine_;
@@ -136,6 +139,7 @@ class AccountsService : public JSONRequestHandler {
     nlohmann::json borrowed_ways_ = nlohmann::json::object();  // those of the first machine
     std::uint64_t audit_rows_ = 0;
     TimerId next_cleaning_;
+    RetentionClock retention_clock_;
     Lifetime lifetime_;
 };
 

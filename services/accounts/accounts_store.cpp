@@ -97,7 +97,8 @@ AccountsStore::AccountsStore(const std::string& path, std::uint64_t max_audit_ro
     file_.database().execute("PRAGMA secure_delete = ON");  // overwrites deleted rows with zeros
 }
 
-void AccountsStore::add_to_audit_log(const std::vector<AuditRow>& rows, std::int64_t time_us) {
+void AccountsStore::add_to_audit_log(const std::vector<AuditRow>& rows, std::int64_t time_us,
+                                     std::int64_t ahead_s) {
     file_.write(ViewFile::Durability::not_synced, [&] {
         Statement insert(
             file_.database(),
@@ -117,7 +118,7 @@ void AccountsStore::add_to_audit_log(const std::vector<AuditRow>& rows, std::int
                 .bind_text(9, row.change)
                 .run();
         }
-        expire(time_us);
+        expire(time_us - ahead_s * 1'000'000);
     });
 }
 

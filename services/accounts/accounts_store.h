@@ -46,7 +46,9 @@ class AccountsStore {
     // Adds the rows at this Unix time. Equal rows of one minute become one. Expired rows are
     // deleted, but not more than limits::max_expired_rows_at_once. Rows with the
     // action `new_address` are stored once for each account and address.
-    void add_to_audit_log(const std::vector<AuditRow>& rows, std::int64_t time_us);
+    // The clock may be ahead by `ahead_s`, so rows expire that much later.
+    void add_to_audit_log(const std::vector<AuditRow>& rows, std::int64_t time_us,
+                          std::int64_t ahead_s = 0);
     // {"rows": […], "next": the `before` of the next page, or null}
     std::string audit_page(const AuditQuery& query);
 

@@ -98,12 +98,16 @@ TEST_CASE("the audit log has the time at which its rows arrived") {
           R"({"rows":[{"time":1700000000.0,)" + row + R"(,"count":1}],"next":null})");
 }
 
-TEST_CASE("expired rows are deleted while no new ones arrive") {
+TEST_CASE("expired rows are deleted while no new ones arrive, but not just after a clock's jump") {
     ServedAccounts s;
     s.service->start();
     s.send("POST", "/audit",
            R"({"rows":[{"account":1,"address":"","action":"","target":"","status":403}]})");
     s.host.unix_us += limits::audit_keep_us + 60'000'000;
+    s.scheduler.advance_ms(limits::audit_cleaning_ms);
+    s.send("POST", "/audit", R"({"rows":[]})");
+    CHECK(s.send("GET", "/audit")->body().find(R"("status":403)") != std::string::npos);
+    s.host.unix_us += RetentionClock::doubted_s * 1'000'000;
     s.scheduler.advance_ms(limits::audit_cleaning_ms);
     CHECK(s.send("GET", "/audit")->body() == R"({"rows":[],"next":null})");
 }

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "common/runtime/retention_clock.h"
 #include "services/runner/off_site/retention.h"
 
 namespace gavel::off_site {
@@ -64,7 +65,7 @@ class CopyingHouse {
 
   private:
     void copy() {
-        clock_.follow(true_s_ + error_s_, steady_s_);
+        clock_.follow((true_s_ + error_s_) * 1'000'000, steady_s_ * 1'000'000);
         all_.push_back({std::to_string(true_s_),
                         true_s_ + error_s_,
                         "house",

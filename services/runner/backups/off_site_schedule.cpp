@@ -84,7 +84,7 @@ void OffSiteSchedule::follow_settings(const OffSiteSettings& settings, bool is_r
     settings_ = settings;
     is_responsible_ = is_responsible;
     const std::int64_t steady_us = host_.loop().now_us();
-    retention_clock_.follow(now_s(), steady_us / 1'000'000);
+    retention_clock_.follow(host_.wall_clock_us(), steady_us);
 
     // A folder that is no longer updated would keep erased names. It stays for a while, because
     // this machine may soon lead again.

@@ -9,10 +9,10 @@
 
 #include "common/host/host.h"
 #include "common/runtime/lifetime.h"
+#include "common/runtime/retention_clock.h"
 #include "services/runner/backups/backup_record.h"
 #include "services/runner/backups/house_progress.h"
 #include "services/runner/off_site/off_site_settings.h"
-#include "services/runner/off_site/retention.h"
 
 namespace gavel {
 namespace off_site {
@@ -88,7 +88,7 @@ class OffSiteSchedule {
     OffSiteRecord record_;
     std::string conflict_;  // between the snapshots; "": none
     std::int64_t listed_s_ = 0;
-    off_site::RetentionClock retention_clock_;
+    RetentionClock retention_clock_;
 
     bool has_own_folder_;
     std::int64_t own_folder_needed_us_;  // on the steady clock

@@ -4,6 +4,8 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "common/runtime/retention_clock.h"
+
 // The limits and times of the off-site repository.
 
 namespace gavel::limits {
@@ -13,7 +15,7 @@ inline constexpr std::int64_t keep_hourly_snapshots_seconds = 2 * 86'400;
 inline constexpr std::int64_t keep_daily_snapshots_seconds = 30 * 86'400;
 // A running server copies daily, so a longer gap is an outage, or a jump of the clock.
 inline constexpr std::int64_t snapshot_gap_seconds = 30 * 3'600;
-inline constexpr std::int64_t gap_doubted_seconds = 3 * 86'400;
+inline constexpr std::int64_t gap_doubted_seconds = RetentionClock::doubted_s;
 // An erased name leaves the repository within this time. Clean-ups can be 30 hours apart, so no
 // doubt keeps a snapshot beyond the second one.
 inline constexpr std::int64_t erasure_seconds = 35 * 86'400;

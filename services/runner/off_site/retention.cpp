@@ -122,18 +122,4 @@ std::vector<std::string> expired_ids(const Snapshots& all, const std::string& lo
     return expired;
 }
 
-// The doubt ends by the wall clock, because the steady clock stands still while a laptop sleeps.
-void RetentionClock::follow(std::int64_t wall_s, std::int64_t steady_s) {
-    const bool is_ahead =
-        offset_s_ && wall_s - steady_s - *offset_s_ > limits::keep_all_snapshots_seconds;
-    if (is_ahead && !jumped_to_s_) jumped_to_s_ = wall_s;
-    if (is_ahead && wall_s - *jumped_to_s_ < limits::gap_doubted_seconds) {
-        now_s_ = steady_s + *offset_s_;
-        return;
-    }
-    offset_s_ = wall_s - steady_s;
-    jumped_to_s_.reset();
-    now_s_ = wall_s;
-}
-
 }  // namespace gavel::off_site
