@@ -33,8 +33,8 @@ async function bidOn(card, amount) {
 }
 
 async function enterName({ dialog }, name) {
-  await dialog.getByLabel('Your name').fill(name);
-  await button(dialog, 'Keep').click();
+  await dialog.getByLabel('Your name').pressSequentially(name); // replaces the proposed one
+  await button(dialog, 'Bid').click();
 }
 
 async function checkLook({ page }, name) {

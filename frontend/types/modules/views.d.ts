@@ -66,8 +66,7 @@ declare module '*/purchases_page.js' {
 }
 
 declare module '*/ask_name.js' {
-  function askName(identity: Model['identity'], reason?: string): Promise<boolean>;
-  function identifyBidder(identity: Model['identity']): Promise<string | null>;
+  function askName(identity: Model['identity'], reason?: string, action?: string): Promise<boolean>;
 }
 
 declare module '*/send_bid.js' {

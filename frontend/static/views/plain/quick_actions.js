@@ -13,7 +13,7 @@ import { nextBids } from '../../state/next_bids.js';
 import { isPaused, isScheduled, isSealed, isSeller } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 import { askAmount, confirmBid, confirmIfFarAbove } from '../auction/ask_amount.js';
-import { askName, identifyBidder } from '../auction/ask_name.js';
+import { askName } from '../auction/ask_name.js';
 import { CloseAction } from '../auction/auction_actions.js';
 import { sendBid } from '../auction/send_bid.js';
 
@@ -142,8 +142,10 @@ export class QuickActions {
    */
   async #bidderOf(amount) {
     const { identity } = this.#model;
-    if (!identity.is(this.#lot.highest_bidder)) return identifyBidder(identity);
-    const isMeant = identity.account === null ? await askName(identity, texts.plain.otherName)
+    const leads = identity.is(this.#lot.highest_bidder);
+    if (!leads && identity.name !== '') return identity.name;
+    const isMeant = identity.account === null
+      ? await askName(identity, leads ? texts.plain.otherName : '', texts.bid.bid)
       : await confirmBid(amount, this.#lot.currency, texts.bid.againstYourself);
     return isMeant ? identity.name : null;
   }
