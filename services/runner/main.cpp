@@ -122,13 +122,22 @@ void fill_with_demo(const demo::Options& options) {
     Settings settings = Settings::read(Environment());
     const bool is_stopped = settings.has_all_data() && settings.raft.join_url.empty() &&
                             !GatewayClient(settings).answers();
-    if (!is_stopped) settings.read_secrets();
+    try {
+        if (!is_stopped) settings.read_secrets();
+    } catch (const ConfigError& error) {
+        if (!settings.has_all_data() || !settings.raft.join_url.empty()) throw;
+        throw ConfigError(
+            "a server is running already; if it has another DATA_DIR, stop it first (" +
+            std::string(error.what()) + ")");
+    }
     const auto created = is_stopped ? fill_stopped_installation(settings, options)
                                     : demo::fill(GatewayClient(settings), options);
     if (!created) {
-        std::cout << "this installation has lots already, so no samples were added\n";
+        std::cout << "this installation has lots already, so no samples were added; to see "
+                     "them, set DATA_DIR to a new folder\n";
     } else if (is_stopped) {
-        std::cout << *created << " in " << settings.data_dir << "; start the server to see them\n";
+        std::cout << *created << " in " << settings.data_dir
+                  << (options.if_empty ? "\n" : "; start the server to see them\n");
     } else {
         std::cout << *created << "; " << settings.start_lines().front() << "\n";
     }
@@ -595,7 +604,12 @@ int run(std::vector<std::string> arguments) {
         const std::string fault = is_unknown ? check_command(app, given.back()) : error.what();
         std::cerr << "gavel: " << without_passwords(fault, given) << "; see gavel ";
         for (const auto* chosen : app.get_subcommands()) std::cerr << chosen->get_name() << " ";
-        std::cerr << "--help\n";
+        std::cerr << "--help";
+        if (app.get_subcommands().empty()) {
+            std::cerr << ". Without arguments, gavel runs the server, whose settings are "
+                         "environment variables such as GATEWAY_PORT";
+        }
+        std::cerr << "\n";
         return 2;
     }
     run_command();

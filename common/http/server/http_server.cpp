@@ -101,7 +101,8 @@ void HTTPServer::listen(const Options& options) {
     } catch (const std::system_error& error) {
         const std::string advice =
             error.code() == std::errc::address_in_use
-                ? "; stop the program that uses the port, or choose another port"
+                ? "; stop the program that uses the port, or choose another port with a variable "
+                  "such as GATEWAY_PORT or FRONTEND_PORT"
                 : "";
         throw std::runtime_error("cannot listen on " + where + ": " + error.code().message() +
                                  advice);

@@ -69,7 +69,9 @@ class Options(CommandLineTest):
         for arguments in (("stauts",), ("help", "stauts"), ("stauts", "--quiet")):
             self.assert_refused(run_gavel(*arguments), "did you mean gavel status?", status=2)
         self.assertEqual(run_gavel("frobnicate").stderr,
-                         'gavel: there is no command "frobnicate"; see gavel --help\n')
+                         'gavel: there is no command "frobnicate"; see gavel --help. Without '
+                         "arguments, gavel runs the server, whose settings are environment "
+                         "variables such as GATEWAY_PORT\n")
 
     def test_the_help_begins_with_examples_and_is_grouped_by_task(self):
         sections = dict(re.findall(r"(?m)^(\S.*):\n((?:  .*\n)+)", run_gavel("--help").stdout))

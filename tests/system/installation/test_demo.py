@@ -82,6 +82,11 @@ class Demo(SystemTest):
         self.assertIn("no samples were added", self.demo(gavel, *options.split()))
         self.assert_catalogue(gavel.start())
 
+    def test_another_running_server_must_be_stopped_first(self):
+        gavel = self.platform()
+        other = {"DATA_DIR": str(gavel.data_dir / "other"), "CLUSTER_TOKEN": ""}
+        self.assertIn("stop it first", self.demo(gavel, status=1, **other))
+
     def test_with_accounts_each_bidder_gets_one(self):
         gavel = self.platform(separate=True, coordinators=1, environment=ACCOUNTS)
         self.demo(gavel, SERVICE="gateway")
