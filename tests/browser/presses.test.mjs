@@ -125,6 +125,24 @@ scenario('an amount that changes under the finger is not sent', async (dashboard
   await expectText(dashboard.bidStatus, 'The price has just changed. Press again to bid $210.');
 }, ON_A_PHONE);
 
+scenario('a guest who taps just after she was outbid is asked to press again', async (dashboard, gavel) => {
+  const id = await openLot(dashboard, gavel);
+  const { page } = dashboard;
+  const next = dashboard.bidButtons.first();
+  await next.tap();
+  await expectText(dashboard.standing, /^You lead at \$100/);
+  const writes = await recordWrites(dashboard);
+  await stopClock(dashboard);
+  await gavel.placeBid(id, 'bob', 200);
+  await eventually(async () => {
+    await page.clock.runFor(20);
+    assert.deepEqual(await next.allInnerTexts(), ['Bid $210']);
+  });
+  await page.touchscreen.tap(...await centreOf(next));
+  assert.deepEqual(await writes(), []);
+  await expectText(dashboard.bidStatus, 'The price has just changed. Press again to bid $210.');
+}, ON_A_PHONE);
+
 scenario('scrolling does not delay a bid', async (dashboard, gavel) => {
   await openLot(dashboard, gavel);
   const { page } = dashboard;

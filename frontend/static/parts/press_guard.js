@@ -42,6 +42,9 @@ export class PressGuard {
   /** @type {string | number | null} */
   #offer = null;
   #offeredAt = -Infinity;
+  /** @type {string | number | null} */
+  #lastOffer = null; // it stays while there is none
+  #differsSince = -Infinity; // also counts an offer that has returned with another amount
 
   /**
    * @param {HTMLElement} control
@@ -66,6 +69,9 @@ export class PressGuard {
     const isChange = offer !== this.#offer && offer !== null && this.#offer !== null;
     if (isChange) this.#offeredAt = performance.now();
     this.#offer = offer;
+    if (offer === null || offer === this.#lastOffer) return;
+    if (this.#lastOffer !== null) this.#differsSince = performance.now();
+    this.#lastOffer = offer;
   }
 
   isOfferNew(at = performance.now()) {
@@ -134,7 +140,9 @@ export class PressGuard {
     const isEarly = isOfPointer && press?.isEarly === true;
     const guard = isEarly ? press.guard : PressGuard.#guardOf(event.target);
     const now = performance.now();
-    const isChanged = guard?.isOfferNew(press?.guard === guard ? press.at : now) ?? false;
+    const at = press !== null && press.guard === guard ? press.at : now;
+    const isChanged = guard !== undefined
+      && (guard.isOfferNew(at) || (isEarly && at - guard.#differsSince < guard.#offerMs));
     if (isEarly || isChanged) {
       event.preventDefault();
       event.stopPropagation();
