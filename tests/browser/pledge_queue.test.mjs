@@ -117,6 +117,20 @@ test('the queue of pledges', async (t) => {
     await expectGifts(103, 2);
   });
 
+  await t.test('a clerk sees the entries that another has left in this browser', async () => {
+    const first = await room.seat('Dana', '73');
+    const desk = await openDesk();
+    await desk.page.evaluate((text) => localStorage.setItem('gavel.desk_entries', text),
+      JSON.stringify([{
+        id: 'left', clerk: `#${first.number}`, typedAt: Date.now(), state: 'unsent', note: '',
+        sale: { id: sale.id, currency: 'EUR' }, item: { id: '1', isAppeal: true }, who: '72',
+        fields: { amount: 104, once: true },
+      }]));
+    await desk.page.reload();
+    await desk.shows('.orders form', 'not confirmed: 72 (€104). To send them, Dana');
+    await expectGifts(104, 0);
+  });
+
   await t.test('the console asks before its waiting keys are dropped', async () => {
     const lot = await operator.createAuction(
       { sale_id: sale.id, name: 'Vase', starting_bid: 100, live: true });

@@ -40,5 +40,14 @@ export class OrderQueues {
     for (const { sale } of this.#stored) this.of(sale.id);
   }
 
+  /**
+   * The stored entries of other clerks, oldest first. Only their own accounts can send them safely.
+   * @param {string | null} saleId
+   */
+  ofOthers(saleId) {
+    return loadEntries().reverse()
+      .filter(({ clerk, sale }) => clerk !== this.#identity.name && sale.id === saleId);
+  }
+
   get #stored() { return loadEntries().filter(({ clerk }) => clerk === this.#identity.name); }
 }

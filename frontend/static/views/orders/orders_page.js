@@ -12,6 +12,7 @@ import { showStatus, statusLine } from '../../parts/form_status.js';
 import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { hashOf, replaceHash } from '../../parts/router.js';
 import { dataText } from '../../parts/table.js';
+import { displayName } from '../../state/account_names.js';
 import { texts } from '../../texts/staff_texts.js';
 import { LeaveGuard } from '../frame/leave_guard.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
@@ -61,6 +62,7 @@ export class OrdersPage {
   #guest = new GuestField(() => this.#sale.id);
   #keys = element('p', { className: 'note' });
   #spoken = element('p', { className: 'visually-hidden data', role: 'status' });
+  #ofOthers = element('p', { className: 'note data', hidden: true });
   #entries = element('ol', { className: 'order-rows', ariaLabel: texts.desk.entries });
   #rows = new KeyedList(this.#entries);
   #form = element('form', { noValidate: true }, this.#levels,
@@ -69,7 +71,7 @@ export class OrdersPage {
     element('div', { className: 'sale-actions' },
       element('button', { className: 'button button-primary', textContent: texts.desk.enter }),
       this.#action(texts.desk.undo, () => this.#queue.undo())),
-    this.#spoken, this.#entries);
+    this.#spoken, this.#ofOthers, this.#entries);
   #released = statusLine();
   #release = element('div', { className: 'sale-actions' },
     button(texts.ticketing.release, () => this.#releaseTickets()), this.#released);
@@ -288,11 +290,21 @@ export class OrdersPage {
     const shown = [...new Set([...question ? [question] : [], ...unsent, ...entries])];
     this.#rows.show(shown.map((entry) => (
       keyed(entry.id, entry === question ? this.#questionRow(entry) : this.#rowOf(entry)))));
+    this.#drawOthers();
     if (!isAnswer) return;
     const newest = this.#entries.children[shown.indexOf(question ?? entries[0])];
     setText(this.#spoken, newest instanceof HTMLElement ? newest.innerText : '');
     this.#items.refresh();
     this.#list.refresh();
+  }
+
+  #drawOthers() {
+    const left = this.#queues.ofOthers(this.#sale.id);
+    const entries = left.map(({ who, fields, sale }) => (
+      `${who} (${formatMoneyBriefly(fields.amount, sale.currency)})`)).join(', ');
+    const name = [...new Set(left.map(({ clerk }) => displayName(clerk)))].join(', ');
+    this.#ofOthers.hidden = left.length === 0;
+    setText(this.#ofOthers, left.length === 0 ? '' : texts.orders.ofOthers({ entries, name }));
   }
 
   /** @param {Entry} entry */
