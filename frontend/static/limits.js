@@ -302,6 +302,7 @@ export const LOTS_IN_QUESTION = 5;
 export const LOTS_WITH_BIDS_A_REQUEST = 200;
 export const GUESTS_SUGGESTED = 4;
 export const DESK_ENTRIES_SHOWN = 20;
+export const DESK_KEYS_AHEAD = 2_000;
 export const UNDO_SECONDS = 60;
 // For lots that end together; also in screen.css.
 export const SCREEN_COLUMNS = 3;

@@ -1,9 +1,10 @@
 // The guest list of a sale.
 
-import { GUESTS_A_REQUEST, GUESTS_SEARCHED } from '../limits.js';
+import { DOOR_SEARCH_LENGTH, GUESTS_A_REQUEST, GUESTS_SEARCHED } from '../limits.js';
 import { setAccountName } from '../state/account_names.js';
 import { findPeople, isSureMatch } from '../state/people.js';
 import { texts } from '../texts/staff_texts.js';
+import { isOfEarlierRelease, readDoor } from './door.js';
 import { readAccounts } from './reads.js';
 import { read, RequestError } from './requests.js';
 import { salePath, write } from './writes.js';
@@ -16,7 +17,8 @@ import { salePath, write } from './writes.js';
 /**
  * @typedef {object} Found
  * @property {Guest[]} guests all that fit equally well. If there is only one, the match is sure
- * @property {Guest | null} similar if there are none: the only guest who fits loosely
+ * @property {Guest | null} similar if there are none: the only guest who fits, but not surely
+ * @property {'companion' | 'offList'} [doubt] why even a whole name is not sure
  * @property {Guest | null} offList if there are none: the account whose own paddle was typed
  */
 
@@ -94,26 +96,77 @@ export async function readPeopleOf(saleId, reading = readAccounts()) {
 }
 
 /**
- * Finds a guest by anything that findPeople() knows, with one request. A guest on the list comes
- * before a namesake who is not.
+ * Finds the accounts that fit a text, by anything that findPeople() knows, with one request. A
+ * guest on the list comes before a namesake who is not.
  * @param {string} saleId
- * @param {string} typed
- * @returns {Promise<Found>}
+ * @param {string} text
  */
-export async function findGuests(saleId, typed) {
-  const text = typed.trim();
+export async function searchGuests(saleId, text) {
   const page = await readGuestPage(saleId, /^\d+$/.test(text) ? { paddle: text }
     : { paddle: text, q: text, all: 1, limit: GUESTS_SEARCHED });
   const isExact = page.by_paddle || text.startsWith('#');
   const fitting = isExact || page.next !== null ? page.guests : findPeople(page.guests, text);
   const listed = fitting.filter((guest) => guest.listed);
   const guests = listed.length > 0 && page.next === null ? listed : fitting;
-  const offList = guests.length === 0 && page.off_list ? guestOf(page.off_list) : null;
-  return { ...foundOf(guests, isExact || guests.some((one) => isSureMatch(one, text))), offList };
+  return { guests, isExact, page };
 }
 
 /**
- * Sets a single loose match apart, so that no caller takes it for the guest who was meant.
+ * Finds the guest whom the desk means. Only a name can take more than one request.
+ * @param {string} saleId
+ * @param {string} typed
+ * @returns {Promise<Found>}
+ */
+export async function findGuests(saleId, typed) {
+  const text = typed.trim();
+  const { guests, isExact, page } = await searchGuests(saleId, text);
+  const offList = guests.length === 0 && page.off_list ? guestOf(page.off_list) : null;
+  /** @type {Found['doubt']} */
+  let doubt;
+  if (guests.length > 0 && !isExact && !text.includes('@')) {
+    const hasSeats = page.counts?.expected !== undefined;
+    if (hasSeats && await fitsCompanion(saleId, guests, text)) doubt = 'companion';
+    else if (guests.length === 1 && await isOffList(saleId, guests[0])) doubt = 'offList';
+  }
+  const isSure = isExact || (!doubt && guests.some((one) => isSureMatch(one, text)));
+  return { ...foundOf(guests, isSure), offList, doubt };
+}
+
+/**
+ * True if the text fits somebody on a seat of another party as well as it fits the guests.
+ * @param {string} saleId
+ * @param {Guest[]} guests
+ * @param {string} text
+ */
+async function fitsCompanion(saleId, guests, text) {
+  const query = { q: text.slice(0, DOOR_SEARCH_LENGTH), limit: String(GUESTS_SEARCHED) };
+  const { parties, next } = await readDoor(saleId, query).catch((/** @type {unknown} */ error) => {
+    const isLasting = error instanceof RequestError && !error.isTemporary;
+    if (isLasting && isOfEarlierRelease(error)) return { parties: [], next: null };
+    throw error;
+  });
+  const isOther = (/** @type {{account: number | null}} */ { account }) => (
+    !guests.some(({ number }) => number === account));
+  const companions = parties.filter(isOther).flatMap(({ seats }) => seats.filter(isOther))
+    .map(({ name }) => ({ number: null, name, paddle: null }));
+  return Boolean(next)
+    || findPeople([...guests, ...companions], text).some(({ number }) => number === null);
+}
+
+/**
+ * True if the sale's list has paddles, and the account is not on it and has not bid or ordered.
+ * @param {string} saleId
+ * @param {Guest} guest
+ */
+async function isOffList(saleId, { listed, paddle, has_bid: hasBid }) {
+  if (listed || paddle || hasBid) return false;
+  /** @type {{sale: Api.Sale}} */
+  const { sale } = await read(salePath(saleId));
+  return sale.has_paddles === true;
+}
+
+/**
+ * Sets a single unsure match apart, so that no caller takes it for the guest who was meant.
  * @param {Guest[]} guests
  * @param {boolean} isSure
  * @returns {Found}

@@ -224,13 +224,15 @@ export class PartyPage {
     }
     const [person] = found;
     const isOnlyGuest = all.length === 1 && guests.length === 1 && !answer.similar;
-    if (isOnlyGuest || isSureMatch(person, text)) return person;
-    const isShown = isInSearch && this.#found.map(personOf)
+    // Somebody with a bill takes part in the sale, as a consignor does who is on no guest list.
+    const hasBill = people.some(({ number }) => number === person.number);
+    const doubt = answer.doubt === 'offList' && hasBill ? undefined : answer.doubt;
+    if (!doubt && (isOnlyGuest || isSureMatch(person, text))) return person;
+    const isShown = !doubt && isInSearch && this.#found.map(personOf)
       .some(({ number, name }) => number === person.number && name === person.name);
     if (isShown) throw new RequestError(texts.desk.chooseFromList);
-    if (await askIfMeant(person.number === null ? String(person.name) : labelOf(person), text)) {
-      return person;
-    }
+    const label = person.number === null ? String(person.name) : labelOf(person);
+    if (await askIfMeant(label, text, doubt)) return person;
     throw new RequestError(texts.desk.noGuest);
   }
 

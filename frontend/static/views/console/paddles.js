@@ -5,7 +5,7 @@ import { RequestError } from '../../connection/requests.js';
 import { setAccountName } from '../../state/account_names.js';
 import { setPaddle } from '../../state/sale_paddles.js';
 import { texts } from '../../texts/staff_texts.js';
-import { foundWords, guestWords } from '../guest_fields/guest_field.js';
+import { foundWords } from '../guest_fields/guest_field.js';
 import { Halt } from './keys.js';
 
 /** @typedef {import('./keys.js').Command} Command */
@@ -37,7 +37,8 @@ export class Paddles {
    */
   async find(command, lot) {
     const paddle = command.text ?? '';
-    const { guests, similar, offList } = await this.#ask(command, lot);
+    const found = await this.#ask(command, lot);
+    const { guests, similar, offList } = found;
     const guest = guests[0] ?? similar ?? (offList?.name ? offList : undefined);
     if (guest === undefined) throw new Halt(texts.clerk.noPaddle({ paddle }));
     if (guests.length > 1) throw new Halt(texts.desk.severalGuests);
@@ -45,7 +46,7 @@ export class Paddles {
     const doubt = `guest ${guest.number}`;
     if (guests.length === 0 && !command.confirmed?.includes(doubt)) {
       const confirmed = [...command.confirmed ?? [], doubt];
-      const words = guest === similar ? texts.desk.didYouMean({ name: guestWords(guest) })
+      const words = guest === similar ? foundWords(found)
         : texts.clerk.sureOffList({ paddle, name: guest.name ?? '' });
       throw new Halt(words, { again: { ...command, confirmed, meantFor: lot }, needsYes: true });
     }

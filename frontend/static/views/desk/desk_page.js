@@ -1,5 +1,6 @@
 // The desk enters bids, paper sheets and the hammer, by keyboard alone: lot, bidder, amount, Enter.
 
+import { RequestError } from '../../connection/requests.js';
 import { formatMoney } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import {
@@ -7,7 +8,7 @@ import {
 } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { button, select, textInput } from '../../parts/controls.js';
-import { element, timeElement } from '../../parts/element.js';
+import { element, setText, timeElement } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { finderByNumber } from '../../parts/lot_entries.js';
@@ -20,6 +21,7 @@ import { LeaveGuard } from '../frame/leave_guard.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
 import { lotsOf } from '../frame/sale_field.js';
 import { enter } from './entries.js';
+import { HeldKeys } from './held_keys.js';
 import { GuestField, guestWords } from '../guest_fields/guest_field.js';
 import { WaitingGuests } from '../guest_fields/waiting_guests.js';
 
@@ -39,6 +41,19 @@ export class DeskPage {
   /** @type {GuestField} */
   #guest = new GuestField(() => this.#sale.id);
   #amount = new AmountField(texts.operators.amount, { name: 'amount' });
+  #fields = [this.#lot, this.#guest, this.#amount];
+  /** @type {HeldKeys} */
+  #held = new HeldKeys({
+    mayBeLot: (text) => /^(\S*\d\S*)?$/.test(text) || this.#lotOf(text) !== undefined,
+    onChange: () => this.#drawHeld(),
+    onResume: (isByKey) => {
+      this.#dropHeld();
+      if (isByKey) goTo(this.#lot);
+    },
+  });
+  #halt = element('p', { className: 'desk-halt', role: 'alert' });
+  #heldLines = element('p', { className: 'desk-held data' });
+  #isOpen = false;
   #undo = button(texts.desk.undo, () => this.#takeBack());
   /** @type {{undo: import('./entries.js').Entered['undo'], until: number}} */
   #last = { undo: null, until: 0 };
@@ -55,7 +70,7 @@ export class DeskPage {
     this.#model = model;
     this.#sale = new PageSale(model, () => this.draw());
     this.#waiting = new WaitingGuests(model, 'desk');
-    const fields = [this.#lot, this.#guest, this.#amount];
+    const fields = this.#fields;
     this.#form = element('form', { id: 'desk-form', noValidate: true },
       element('div', { className: 'desk-fields' }, ...fields.map(({ root }) => root)),
       element('div', { className: 'sale-actions' },
@@ -65,7 +80,7 @@ export class DeskPage {
     this.#entries.setAttribute('aria-label', texts.desk.entries);
     this.root = element('div', { className: 'view sheet' },
       element('div', { className: 'filters' }, this.#kind.root),
-      this.#form, this.#waiting.root, this.#entries);
+      this.#form, this.#waiting.root, this.#halt, this.#heldLines, this.#entries);
 
     for (const [i, { control }] of fields.slice(0, -1).entries()) {
       control.enterKeyHint = 'next';
@@ -80,8 +95,7 @@ export class DeskPage {
     }
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();
-      this.#status.follow((/** @type {() => void} */ onRetry) => this.#submit(onRetry),
-        (/** @type {string} */ words) => words);
+      this.#send((onRetry) => this.#submitOrHalt(onRetry));
     });
   }
 
@@ -89,13 +103,20 @@ export class DeskPage {
   open(address) {
     this.#sale.open(address);
     this.#guard.open();
+    this.#isOpen = true;
+    this.#held.open();
     this.tick();
     this.actions.href = saleHash(address.saleId, 'results');
     // Deferred, since the heading of a new view receives the focus first.
     queueMicrotask(() => this.#lot.control.focus({ preventScroll: true }));
   }
 
-  close() { this.#guard.close(); }
+  close() {
+    this.#guard.close();
+    this.#isOpen = false;
+    this.#held.close();
+    this.#dropHeld();
+  }
 
   tick() {
     this.#waiting.follow(this.#sale.sale);
@@ -105,7 +126,7 @@ export class DeskPage {
 
   draw() {
     this.#kind.setHint(HINTS[this.#kind.value]);
-    const lot = this.#found;
+    const lot = this.#lotOf(this.#lot.value);
     const none = this.#lot.value.trim() === '' ? texts.desk.lotHint : texts.desk.noLot;
     this.#lot.setHint(lot === undefined ? none
       : `${shortened(lot.name, SALE_NAME_SHOWN)}. ${standingWords(lot)}`);
@@ -115,58 +136,144 @@ export class DeskPage {
     this.#amount.setHint(least && lot?.live ? `${hint}. ${texts.clerk.asMaximum}` : hint);
   }
 
-  get #found() {
-    return finderByNumber(lotsOf(this.#model, this.#sale.id))(this.#lot.value);
+  /** @param {string} number */
+  #lotOf(number) {
+    return finderByNumber(lotsOf(this.#model, this.#sale.id))(number);
   }
 
   /**
-   * Resolves with the result in words.
+   * Holds the keys during the request, and replays them unless the desk has halted.
+   * @param {(onRetry: () => void) => Promise<string>} request resolves with its result in words
+   */
+  async #send(request) {
+    if (this.#status.busy) return;
+    this.#held.state = 'sending';
+    this.#drawHeld();
+    try {
+      await this.#status.follow(request, (/** @type {string} */ words) => words);
+    } catch (error) {
+      this.#held.state = 'halted';
+      throw error;
+    } finally {
+      if (!this.#held.isComplete) this.#held.state = 'halted';
+      if (!this.#isOpen) this.#dropHeld();
+      this.#drawHeld();
+    }
+    if (this.#held.state !== 'sending') return;
+    this.#held.replay((key) => this.#press(key));
+    this.#drawHeld();
+  }
+
+  /** @param {string} key that was held */
+  #press(key) {
+    const at = Math.max(this.#fields.findIndex((one) => one.control === document.activeElement), 0);
+    const { control } = this.#fields[at];
+    if (!/[\t\n]/.test(key)) {
+      control.focus();
+      control.setRangeText(key, control.selectionStart ?? 0, control.selectionEnd ?? 0, 'end');
+      control.dispatchEvent(new InputEvent('input', { bubbles: true }));
+    } else if (control !== this.#amount.control) goTo(this.#fields[at + 1]);
+    else if (key === '\n') this.#send((onRetry) => this.#submitOrHalt(onRetry));
+  }
+
+  #drawHeld() {
+    const { state, entries } = this.#held;
+    // A paste or an on-screen keyboard changes a field without a key that could be held.
+    for (const { control } of this.#fields) control.readOnly = state !== 'typing';
+    const words = state === 'halted' ? texts.desk.notEntered : texts.desk.typedAhead;
+    setText(this.#halt, state === 'halted' ? texts.desk.halted : '');
+    setText(this.#heldLines, linesOf(entries, words));
+  }
+
+  /** Ends a halt, and lists the entries that were typed during it. */
+  #dropHeld() {
+    const lines = linesOf(this.#held.entries, texts.desk.notEntered);
+    if (lines !== '') this.#list(lines, 'missed');
+    this.#held.clear();
+    this.#drawHeld();
+  }
+
+  /** @param {() => void} onRetry */
+  async #submitOrHalt(onRetry) {
+    const typed = [this.#fields.map(({ value }) => value)];
+    const halt = (words = texts.desk.notEntered) => {
+      this.#held.state = 'halted';
+      if (typed[0].join('') !== '') this.#list(linesOf(typed, words), 'missed');
+    };
+    try {
+      const words = await this.#submit(onRetry);
+      if (words === '') halt();
+      if (words === '' && this.#held.isAttended) {
+        this.#dropHeld();
+        goTo(this.#lot);
+      }
+      return words;
+    } catch (error) {
+      halt(error instanceof RequestError && !error.isTemporary ? undefined : texts.desk.unanswered);
+      throw error;
+    }
+  }
+
+  /**
+   * Resolves with the result in words, or with '' if nothing was entered.
    * @param {() => void} onRetry
    */
   async #submit(onRetry) {
     const kind = this.#kind.value;
-    const lot = this.#found;
+    const lot = this.#lotOf(this.#lot.value);
     if (!this.#lot.showProblem(problemOf(lot, kind)) || lot === undefined) return goTo(this.#lot);
     const amount = this.#amount.read({ currency: lot.currency });
     if (amount === undefined) return goTo(this.#amount);
-    // Keys that are pressed before the answer must not change this entry.
-    const controls = [this.#lot, this.#guest, this.#amount].map(({ control }) => control);
-    for (const control of controls) control.readOnly = true;
-    try {
-      const guest = await this.#guest.check();
-      if (guest === null) return goTo(this.#guest);
-      goTo(this.#amount);
-      const entered = await enter({
-        kind, lot, bidder: `#${guest.number}`, name: guestWords(guest), amount,
-        isByOperator: this.#model.identity.isOperator,
-      }, onRetry);
-      if (entered === null) return goTo(this.#amount);
-      this.#form.reset();
-      // The next bid is often for the same lot.
-      if (kind === 'bid') this.#lot.control.value = lotNumberOf(lot);
-      this.#guest.draw();
-      return this.#note(entered);
-    } finally {
-      for (const control of controls) control.readOnly = false;
-    }
+    const guest = await this.#guest.check();
+    if (guest === null) return goTo(this.#guest);
+    goTo(this.#amount);
+    const entered = await enter({
+      kind, lot, bidder: `#${guest.number}`, name: guestWords(guest), amount,
+      isByOperator: this.#model.identity.isOperator,
+    }, onRetry);
+    if (entered === null) return goTo(this.#amount);
+    this.#form.reset();
+    // The next bid is often for the same lot.
+    if (kind === 'bid') this.#lot.control.value = lotNumberOf(lot);
+    this.#guest.draw();
+    return this.#note(entered);
   }
 
   #takeBack() {
     const { undo } = this.#last;
-    if (undo !== null) this.#status.follow(undo, (words) => this.#note({ words, undo: null }));
+    if (undo === null || this.#held.state !== 'typing') return;
+    this.#send(async (onRetry) => this.#note({ words: await undo(onRetry), undo: null }));
   }
 
   /** @param {import('./entries.js').Entered} entered */
   #note({ words, undo }) {
-    const now = this.#model.clock.now();
-    this.#last = { undo, until: now + UNDO_SECONDS };
-    this.#entries.prepend(element('li', {}, timeElement(now), dataText(words)));
-    this.#entries.children[DESK_ENTRIES_SHOWN]?.remove();
+    this.#last = { undo, until: this.#model.clock.now() + UNDO_SECONDS };
+    this.#list(words, 'entered');
     goTo(this.#lot);
     this.tick();
     this.draw();
     return words;
   }
+
+  /**
+   * Each kind has its own limit, so accepted entries never push a missed one off the list.
+   * @param {string} words
+   * @param {'entered' | 'missed'} kind
+   */
+  #list(words, kind) {
+    this.#entries.prepend(element('li', { className: `desk-${kind}` },
+      timeElement(this.#model.clock.now()), dataText(words)));
+    this.#entries.querySelectorAll(`.desk-${kind}`)[DESK_ENTRIES_SHOWN]?.remove();
+  }
+}
+
+/**
+ * @param {string[][]} entries each as its lot, bidder and amount
+ * @param {(values: {entry: string}) => string} words
+ */
+function linesOf(entries, words) {
+  return entries.map((values) => words({ entry: values.map((one) => one || '–').join(' · ') }))
+    .join('\n');
 }
 
 /**

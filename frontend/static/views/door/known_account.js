@@ -2,7 +2,7 @@
 // hers, and a companion who has a seat is not counted twice.
 
 import { isOfEarlierRelease, readDoor } from '../../connection/door.js';
-import { findGuests } from '../../connection/guests.js';
+import { searchGuests } from '../../connection/guests.js';
 import { DOOR_SEARCH_LENGTH } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { confirm } from '../../parts/confirmation.js';
@@ -26,7 +26,7 @@ import { nameKey } from '../sheets/people.js';
  */
 export async function askForKnownAccount(sale, { name, email }) {
   const [{ guests }, seats] = await Promise.all(
-    [findGuests(sale.id, email || name), findSeats(sale, name)]);
+    [searchGuests(sale.id, (email || name).trim()), findSeats(sale, name)]);
   const [guest, other] = guests.filter((one) => one.role === 'bidder' && (email
     ? one.email?.toLowerCase() === email.toLowerCase() : nameKey(one.name) === nameKey(name)));
   if (guest !== undefined && other === undefined) {

@@ -16,6 +16,8 @@ import { texts } from '../../texts/staff_texts.js';
 /** @typedef {import('../../connection/guests.js').Found} Found */
 /** @typedef {import('../../connection/guests.js').Guest} Guest */
 
+const DOUBTS = { companion: texts.desk.alsoCompanion, offList: texts.desk.offList };
+
 /** @extends {Field<HTMLInputElement>} */
 export class GuestField extends Field {
   #saleOf;
@@ -61,20 +63,23 @@ export class GuestField extends Field {
  * The names of the first guests; '' if there are none.
  * @param {Found} found
  */
-export function foundWords({ guests, similar }) {
-  if (similar) return texts.desk.didYouMean({ name: guestWords(similar) });
+export function foundWords({ guests, similar, doubt }) {
+  if (similar) {
+    const question = texts.desk.didYouMean({ name: guestWords(similar) });
+    return doubt ? `${question} ${DOUBTS[doubt]}` : question;
+  }
   const names = guests.slice(0, GUESTS_SUGGESTED).map(guestWords).join(', ');
   return guests.length > GUESTS_SUGGESTED ? `${names}, …` : names;
 }
 
 /**
- * Returns the guests that were found. A loose match is returned only after a confirmation. So is an
- * account that has the paddle, but is not on the guest list.
+ * Returns the guests that were found. An unsure match is returned only after a confirmation. So is
+ * an account that has the paddle, but is not on the guest list.
  * @param {Found} found
  * @param {string} typed
  */
-export async function confirmedGuests({ guests, similar, offList }, typed) {
-  if (similar) return await askIfMeant(guestWords(similar), typed) ? [similar] : [];
+export async function confirmedGuests({ guests, similar, offList, doubt }, typed) {
+  if (similar) return await askIfMeant(guestWords(similar), typed, doubt) ? [similar] : [];
   if (!offList?.name) return guests;
   const { name } = offList;
   return await ask(texts.guests.offListTitle({ paddle: typed }), texts.guests.offList({ name }),
@@ -82,11 +87,13 @@ export async function confirmedGuests({ guests, similar, offList }, typed) {
 }
 
 /**
- * @param {string} name of a loose match
+ * @param {string} name of an unsure match
  * @param {string} typed
+ * @param {Found['doubt']} doubt
  */
-export function askIfMeant(name, typed) {
-  return ask(texts.desk.didYouMean({ name }), texts.desk.onlySimilar({ typed }), name);
+export function askIfMeant(name, typed, doubt) {
+  return ask(texts.desk.didYouMean({ name }),
+    doubt ? DOUBTS[doubt] : texts.desk.onlySimilar({ typed }), name);
 }
 
 /**
