@@ -137,10 +137,12 @@ void AccountsStore::expire(std::int64_t time_us) {
 
 std::uint64_t AccountsStore::count_surplus() {
     // Counting reads a whole index, so look first whether there can be so many rows.
-    return *file_.number(
-        "SELECT CASE WHEN max(seq) - min(seq) < ?1 THEN 0"
-        " ELSE max(0, (SELECT count(*) FROM audit) - ?1) END FROM audit",
-        max_audit_rows_);
+    return file_
+        .number(
+            "SELECT CASE WHEN max(seq) - min(seq) < ?1 THEN 0"
+            " ELSE max(0, (SELECT count(*) FROM audit) - ?1) END FROM audit",
+            max_audit_rows_)
+        .value_or(0);
 }
 
 std::string AccountsStore::audit_page(const AuditQuery& query) {
@@ -168,7 +170,7 @@ std::string AccountsStore::audit_page(const AuditQuery& query) {
 
 // A machine whose file was replaced has lower numbers than the asker knows.
 nlohmann::json AccountsStore::rows_to_copy(std::uint64_t after) {
-    if (after > *file_.number("SELECT coalesce(max(seq), 0) FROM audit")) after = 0;
+    if (after > file_.number("SELECT coalesce(max(seq), 0) FROM audit").value_or(0)) after = 0;
     Statement rows = file_.statement(
         "SELECT seq, json_array(time_us, minute, account, address, action, target, status, count,"
         " change) FROM audit WHERE seq > ?1 ORDER BY seq LIMIT ?2",
