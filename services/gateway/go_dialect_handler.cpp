@@ -177,6 +177,11 @@ void GoDialectHandler::place_bid(const JSONRequest& request, const Responder& re
         throw bad_request("auction id required");
     }
     if (!is_positive(object, "bid_amount")) throw bad_request("bid must be positive");
+    // Unlike the Python platform, the Go platform takes no number as a name.
+    const auto named = object.find("bidder");
+    if (named != object.end() && named->is_number() && !request.caller().has_credential()) {
+        throw bad_request("bidder must be text");
+    }
     const std::string bidder = read_bidder(object, request.caller());
     const Money amount = read_money(object.at("bid_amount"), "amount");
     writes_.bid(request_without_bids(request), read_auction_id(request), {bidder, amount},
