@@ -36,7 +36,7 @@ NOTICED_WITHIN_S = 120
 OPERATOR = {"Authorization": f"Bearer {ADMIN_TOKEN}"}
 # It prints its settings, and the statuses of all calls when its input ends.
 FAKE = """
-import { startFakeStripe } from './tests/browser/fake_stripe.mjs';
+import { startFakeStripe } from './tests/browser/servers/fake_stripe.mjs';
 const fake = Object.assign(await startFakeStripe(), { delayMs: 500, hasRateLimits: true });
 fake.managedPayments = false;
 console.log(JSON.stringify(fake.env));

@@ -19,7 +19,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 SKIPPED = 77
-# tests/system/harness/figures.py and tests/browser/figures.mjs print these lines.
+# tests/system/harness/figures.py and tests/browser/harness/figures.mjs print these lines.
 FIGURE = re.compile(r"figure: (.+) \| (\S+) \| (\S+) \| (\S+)$", re.MULTILINE)
 
 
@@ -29,7 +29,8 @@ def system_test(name: str, *cases: str) -> list[str]:
 
 
 def browser_test(name: str, pattern: str = ".") -> list[str]:
-    return ["node", "--test", f"--test-name-pattern={pattern}", f"tests/browser/{name}.test.mjs"]
+    [file] = ROOT.glob(f"tests/browser/*/{name}.test.mjs")
+    return ["node", "--test", f"--test-name-pattern={pattern}", str(file)]
 
 
 GROUPS = {

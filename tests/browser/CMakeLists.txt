@@ -14,9 +14,10 @@ function(gavel_browser_test name file)
 endfunction()
 
 # One test a file, such as browser_bidding, so that ctest can spread them over the processors.
-file(GLOB browser_tests CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.test.mjs)
+file(GLOB browser_tests CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */*.test.mjs)
 foreach(file ${browser_tests})
   get_filename_component(name ${file} NAME_WE)
+  set(file_of_${name} ${file})
   gavel_browser_test(browser_${name} ${file})
 endforeach()
 
@@ -25,10 +26,10 @@ set_tests_properties(browser_lost_server PROPERTIES PROCESSORS 3 TIMEOUT 900)
 
 # The guests' bidding again, with events that arrive after the answers to the page's writes.
 foreach(name bidding guest_sales rules)
-  gavel_browser_test(browser_${name}_late ${name}.test.mjs STREAM_DELAY_MS=500)
+  gavel_browser_test(browser_${name}_late ${file_of_${name}} STREAM_DELAY_MS=500)
 endforeach()
 
 # These files run their flows in one language, and here again in the others.
 foreach(name gala large_text live_screens returns slips translated_pages)
-  gavel_browser_test(browser_${name}_further_languages ${name}.test.mjs GAVEL_TEST_LANGUAGES=further)
+  gavel_browser_test(browser_${name}_further_languages ${file_of_${name}} GAVEL_TEST_LANGUAGES=further)
 endforeach()

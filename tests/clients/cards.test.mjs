@@ -8,9 +8,9 @@ import { fileURLToPath } from 'node:url';
 
 import Stripe from 'stripe';
 
-import { eventually } from '../browser/expect.mjs';
-import { startFakeStripe } from '../browser/fake_stripe.mjs';
-import { GavelProcess } from '../browser/gavel_process.mjs';
+import { eventually } from '../browser/harness/expect.mjs';
+import { startFakeStripe } from '../browser/servers/fake_stripe.mjs';
+import { GavelProcess } from '../browser/servers/gavel_process.mjs';
 import { checkWithTypesOfStripe } from './stripe_types.mjs';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));

@@ -11,8 +11,8 @@ import { gunzipSync } from 'node:zlib';
 import { createClient } from '@hey-api/openapi-ts';
 import { createConfig, lintFromString } from '@redocly/openapi-core';
 
-import { API_TEXT } from '../browser/api_document.mjs';
-import { GavelProcess } from '../browser/gavel_process.mjs';
+import { API_TEXT } from '../browser/harness/api_document.mjs';
+import { GavelProcess } from '../browser/servers/gavel_process.mjs';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 const GATEWAY = fileURLToPath(new URL('../../services/gateway/', import.meta.url));

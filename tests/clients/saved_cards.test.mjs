@@ -8,10 +8,10 @@ import { fileURLToPath } from 'node:url';
 
 import Stripe from 'stripe';
 
-import { eventually } from '../browser/expect.mjs';
-import { CARDS, startFakeStripe } from '../browser/fake_stripe.mjs';
-import { GavelProcess } from '../browser/gavel_process.mjs';
-import { MailServer } from '../browser/mail_server.mjs';
+import { eventually } from '../browser/harness/expect.mjs';
+import { CARDS, startFakeStripe } from '../browser/servers/fake_stripe.mjs';
+import { GavelProcess } from '../browser/servers/gavel_process.mjs';
+import { MailServer } from '../browser/servers/mail_server.mjs';
 import { checkWithTypesOfStripe } from './stripe_types.mjs';
 
 const EXECUTABLE = process.env.GAVEL_BIN

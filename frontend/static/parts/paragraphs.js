@@ -1,5 +1,5 @@
 // Shows a user's text as paragraphs with links, and nothing else. The server has the same rules in
-// common/texts/html.h; tests/browser/event.test.mjs compares the two.
+// common/texts/html.h; public_page.test.mjs compares the two.
 
 import { element } from './element.js';
 

@@ -61,7 +61,7 @@ UNANSWERED |= {
 # Nor is the house restored; tests/clients/saved_cards.test.mjs does that, and gives up a charge.
 UNANSWERED |= {"RestoreState", "GivenUpCount",
                *(f"{schema}.restore" for schema in ("CardStatus", "ChargeList", "ChargePreview"))}
-# tests/browser/found_payments.test.mjs finds payments after a restore.
+# tests/browser/checkout/found_payments.test.mjs finds payments after a restore.
 UNANSWERED |= {"FoundMoney", "Payer", "CardStatus.unassigned.found"}
 # test_restore_wait.py has the wait after a restore.
 UNANSWERED |= {"CardStatus.restore_waiting", "Sales.restore_waiting"}

@@ -12,7 +12,7 @@ from typing import Iterator, Mapping, Sequence
 
 from .gavel_process import ROOT, die_with_the_test
 
-SOURCE = ("import { startFakeStripe } from './tests/browser/fake_stripe.mjs';"
+SOURCE = ("import { startFakeStripe } from './tests/browser/servers/fake_stripe.mjs';"
           "const fake = Object.assign(await startFakeStripe(), { lacks: process.argv.slice(1) });"
           "console.log(JSON.stringify(fake.env));")
 

@@ -115,7 +115,7 @@ main()
 """
 
 FAULTY_SCRIPT = """
-import { Faults } from '../../browser/faults.mjs';
+import { Faults } from '../../browser/servers/faults.mjs';
 const faults = new Faults();
 faults.allow(/logged error: .*the disk is full/, 'the test fills it');
 faults.read(process.argv[1]);

@@ -1,0 +1,154 @@
+// What comes back after a sale: returned seats, discounts, corrected receipts, and the offer of a
+// lot with several units.
+
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+
+import { launchBrowser } from '../harness/dashboard_page.mjs';
+import { expectCount, SLOWNESS } from '../harness/expect.mjs';
+import { chosenLanguages, testOnce } from '../harness/language_choice.mjs';
+import { GalaRoom } from '../houses/gala_room.mjs';
+
+const timeout = 90_000 * SLOWNESS;
+
+let browser;
+before(async () => { browser = await launchBrowser(); });
+after(() => browser?.close());
+
+for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
+  test(`the desk takes seats back, and all papers follow (${locale})`, { timeout }, async (t) => {
+    const room = await GalaRoom.open(t, browser, locale);
+    const { texts } = room;
+    const bidder = `#${(await room.seat('Ann Lee', '71')).number}`;
+    await room.api('POST', 'items',
+      { name: 'Dinner', price: 100, stock: 5, value: 60, tax_percent: 7 });
+    await room.api('POST', 'items', { name: 'A new roof' });
+    await room.api('POST', 'items/1/orders', { bidder, quantity: 5 });
+    await room.api('POST', 'items/2/orders', { bidder, amount: 500 });
+    const path = `invoices/${bidder.slice(1)}`;
+    await room.api('POST', `${path}/payments`, { amount: 1035, method: 'cash' });
+    const cleo = await room.visit('Cleo', 'clerk',
+      `#/operators/checkout?sale=${room.sale.id}&party=${encodeURIComponent(bidder)}`);
+    await cleo.shows('.party-details', `5 × Dinner ${texts.invoice.each({ price: room.money(100) })}`);
+
+    await cleo.chooseMore(texts.checkout.refund);
+    await cleo.part('[name="reduced"]')
+      .selectOption({ label: `${texts.invoice.order}: 5 × Dinner` });
+    await cleo.fill({ quantity: '6' });
+    await cleo.press(texts.checkout.record, cleo.dialog);
+    await cleo.shows('dialog', texts.checkout.returnedWanted({ left: '5' }));
+    await cleo.fill({ quantity: '2' });
+    await cleo.inspect('return');
+    await cleo.confirm(texts.checkout.record);
+    await cleo.shows('.party-details', `${texts.invoice.discount}: 2 × Dinner`, room.money(-200));
+    assert.equal((await room.api('GET', 'items/1')).item.left, 2);
+
+    await cleo.press(texts.checkout.addLine);
+    await cleo.part('[name="kind"]').selectOption('discount');
+    await cleo.fill({ amount: '80' });
+    await cleo.inspect('discount');
+    await cleo.confirm(texts.account.save);
+    const { invoice } = await room.api('GET', path);
+    assert.deepEqual(invoice.taxes,
+      [{ percent: 0, net: 450, tax: 0 }, { percent: 7, net: 270, tax: 18.9 }]);
+
+    await cleo.chooseMore(texts.checkout.reissue);
+    await cleo.confirm(texts.checkout.reissue);
+    await cleo.chooseMore(texts.items.receipt);
+    const receipt = [`${texts.items.receipt} G4`, texts.invoice.replaces, 'G3', '3 × Dinner',
+      room.money(540), texts.items.withGoods];
+    await cleo.shows('dialog', ...receipt);
+    await cleo.inspect('corrected-receipt');
+    await cleo.confirm(texts.operators.print);
+    await cleo.page.emulateMedia({ media: 'print' });
+    await cleo.shows('.letter', 'Hill School', 'Ann Lee', ...receipt);
+    await cleo.page.emulateMedia({ media: 'screen' });
+
+    await cleo.go('#/operators/report');
+    await cleo.shows('.report-result', texts.orders.wholeIncome, '720');
+    const csv = await cleo.downloadFromMenu(texts.report.givers);
+    assert.match(csv.text, /Ann Lee.*71.*540.*420.*540/);
+    assert.deepEqual(room.problems, []);
+  });
+}
+
+testOnce('the desk enters the name for which a gift receipt waits', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { texts, operator } = room;
+  const { accounts: [{ number }] } = await operator.request('POST', '/api/accounts', { count: 1 });
+  await room.api('POST', `invoices/${number}/lines`, { kind: 'donation', amount: 70 });
+  await room.api('POST', `invoices/${number}/payments`, { amount: 70, method: 'cash' });
+  const cleo = await room.visit('Cleo', 'clerk', `#/operators/report?sale=${room.sale.id}`);
+  await cleo.shows('.work-list', texts.work.unnamedGivers({ count: 1 }));
+  await cleo.follow(texts.work.enterName);
+  await cleo.shows('.party-notes', texts.work.receiptWaits({ amount: room.money(70) }));
+  await cleo.inspect('waiting-receipt');
+  await cleo.chooseMore(room.texts.work.enterName);
+  await cleo.fill({ name: 'Ann Lee' });
+  await cleo.confirm(texts.account.save);
+  await cleo.chooseMore(texts.items.receipt);
+  await cleo.shows('dialog', `${texts.items.receipt} G1`, room.money(70));
+  assert.deepEqual(room.problems, []);
+});
+
+testOnce('an offer states the amount for all units, and asks first', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { texts, operator } = room;
+  const ann = await room.visit('Ann Lee', 'bidder', '', 1_000);
+  const bob = await room.seat('Bob Stone', '71');
+  const { id } = await operator.createAuction({
+    sale_id: room.sale.id, name: 'Wine', starting_bid: 100, increments: 10, live: true, units: 6,
+  });
+  const act = (route, body) => operator.request('POST', `/api/auctions/${id}/${route}`, body);
+  await room.api('POST', 'open', {});
+  await act('live', { act: 'open' });
+  await act('bid', { bidder: `#${ann.number}`, amount: 100 });
+  await act('corrections', { kind: 'award', reason: 'other', bidder: `#${bob.number}`, price: 110 });
+  const otto = await room.visit('Otto', 'operator', '#/operators/settlement');
+  await otto.shows('.settlement-table', '6 × €110.00 = €660.00', '6 × €100.00 = €600.00');
+  await act('offer', { bidder: `#${ann.number}` });
+
+  await ann.go('#/mine/purchases');
+  await ann.shows('.lot-offer', '6 × €100.00 = €600.00');
+  await ann.press(texts.settlement.accept);
+  await ann.shows('dialog', 'Wine', '€600.00');
+  await ann.inspect('offer');
+  await ann.confirm(texts.shell.cancel);
+  assert.equal((await room.api('GET', `invoices/${ann.number}`)).invoice.total, 0);
+  await ann.press(texts.settlement.accept);
+  await ann.confirm(texts.settlement.accept);
+  await expectCount(ann.part('.lot-offer'), 0);
+  assert.equal((await room.api('GET', `invoices/${ann.number}`)).invoice.total, 600);
+  assert.deepEqual(room.problems, []);
+});
+
+testOnce('the form offers a consignor neither a value nor the hammer', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const sam = await room.visit('Sam', 'seller', `#/sell?sale=${room.sale.id}`);
+  await sam.createForm.waitFor();
+  await sam.fill({ name: 'Quilt', starting_bid: '49' });
+  await expectCount(sam.part('[name="value"], [name="live"]'), 0);
+  await sam.type('\n');
+  await sam.follow(room.texts.selling.openLot);
+  assert.deepEqual(room.problems, []);
+});
+
+testOnce('an appeal stays open after the sale has closed', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { texts, sale } = room;
+  const otto = await room.visit('Otto', 'operator', `#/operators/sales/${sale.id}/items`);
+  await otto.press(texts.orders.addAppeal);
+  await otto.fill({ name: 'A new roof', levels: '100' });
+  await otto.dialog.getByLabel(texts.announcing.late).check();
+  await otto.confirm(texts.account.save);
+  await room.operator.request('PATCH', `/api/sales/${sale.id}`, { description: 'For the roof.' });
+  await room.api('POST', 'items', { name: 'Dinner', price: 90 });
+  for (const step of ['open', 'close']) await room.api('POST', step, {});
+  const ann = await room.visit('Ann', 'bidder', `#/sales/${sale.id}/event`, 500);
+  await ann.part('.event-side a[href$="give"]').click();
+  await ann.press(room.money(100, 0));
+  await ann.press(texts.items.giveSum({ amount: room.money(100, 0) }));
+  await ann.shows('.items-view', texts.items.stillOpen, 'Thank you!', 'Dinner');
+  await expectCount(ann.page.getByRole('button', { name: texts.items.buy, exact: true }), 0);
+  assert.equal((await room.api('GET', `invoices/${ann.number}`)).invoice.balance, 100);
+});

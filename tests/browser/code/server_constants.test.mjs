@@ -1,0 +1,183 @@
+// The page has the fields, limits and codes of openapi.json and of the server's lists of limits.
+
+import assert from 'node:assert/strict';
+import { readdir, readFile } from 'node:fs/promises';
+import { test } from 'node:test';
+
+import { schemas } from '../harness/api_document.mjs';
+import { textsOf } from '../harness/texts.mjs'; // before the page's modules
+import { gridOf } from '../../../frontend/static/format/sheets/columns.js';
+import * as limits from '../../../frontend/static/limits.js';
+import { FIELD_WORDS, REASON_WORDS } from '../../../frontend/static/parts/correction_words.js';
+import {
+  fieldsWhere, LOT_FIELDS, NOTES, TEXT_FIELDS,
+} from '../../../frontend/static/state/lot_fields.js';
+import {
+  copiedFields, ITEM_DECISIONS, SALE_DECISIONS,
+} from '../../../frontend/static/views/sales/copied_fields.js';
+import { FREE_LINES, METHODS } from '../../../frontend/static/views/settlement/bill_tables.js';
+import { LOT_COLUMNS } from '../../../frontend/static/views/sheets/lot_columns.js';
+
+const ROOT = new URL('../../../', import.meta.url);
+const read = (path) => readFile(new URL(path, ROOT), 'utf8');
+const resolved = (schema) => (schema.$ref ? schemas[schema.$ref.split('/').at(-1)] : schema);
+const assertSame = (a, b) => assert.deepEqual([...a].sort(), [...b].sort());
+
+const sources = new Map();
+for (const file of await readdir(new URL('frontend/static', ROOT), { recursive: true })) {
+  if (/^(?!vendor).*\.js$/.test(file)) sources.set(file, await read(`frontend/static/${file}`));
+}
+
+const HEADERS = await read('common/limits.h') + await read('services/contract/limits.h');
+
+function serverLimit(name) {
+  const [, product] = new RegExp(`\\b${name} =([\\d'L*\\s]+);`).exec(HEADERS) ?? assert.fail(name);
+  return product.replace(/['L]/g, '').split('*').reduce((all, factor) => all * Number(factor), 1);
+}
+
+test('the list of fields has those of a new lot, with their lengths', () => {
+  const { properties } = schemas.NewAuction;
+  assertSame(Object.keys(LOT_FIELDS), Object.keys(properties));
+  for (const name of [...TEXT_FIELDS, 'lot_number']) {
+    assert.equal(LOT_FIELDS[name].bytes, resolved(properties[name]).maxLength, name);
+    assert.ok(name in schemas.Auction.properties, name);
+  }
+});
+
+test('a copy of a sale decides about each field of a sale and of an item', () => {
+  assertSame(Object.keys(SALE_DECISIONS), Object.keys(schemas.NewSale.properties));
+  assertSame(Object.keys(ITEM_DECISIONS), Object.keys(schemas.ItemFields.properties));
+});
+
+test('a rehearsal gets more fields than a real copy, and a null keeps its meaning', () => {
+  const sale = { id: '1', opens_at: 5, card_limit: 500, guest_limit: null };
+  assert.deepEqual(copiedFields(SALE_DECISIONS, sale, false), { card_limit: 500 });
+  assert.deepEqual(copiedFields(SALE_DECISIONS, sale, true),
+    { card_limit: 500, guest_limit: null });
+});
+
+test('an edit can change each field that has a column, except the fixed ones', () => {
+  assert.deepEqual(fieldsWhere(({ kind }) => kind !== 'rule')
+    .filter((name) => !(name in schemas.AuctionChange.properties)),
+  fieldsWhere(({ fixed }) => fixed));
+});
+
+test('the page amends the fields that a correction has', () => {
+  const amendable = fieldsWhere(({ amend }) => amend);
+  assertSame(amendable,
+    Object.keys(schemas.NewCorrection.properties).filter((name) => name in LOT_FIELDS));
+  assertSame(amendable, Object.keys(FIELD_WORDS));
+});
+
+test('the import knows each heading of an export, in each language', () => {
+  const fields = fieldsWhere(({ kind }) => kind !== 'rule');
+  for (const language of ['en', 'de']) {
+    const texts = textsOf(language);
+    const lines = [{ number: 1, cells: fields.map((name) => texts.headings[name]) }];
+    const { grid } = gridOf({ lines }, { fields: LOT_COLUMNS });
+    assert.deepEqual(grid.columns.map(({ field }) => field), fields);
+  }
+});
+
+test('only the list of fields and the translations name the donor', () => {
+  assert.ok(NOTES.includes('donor'));
+  const naming = [...sources].filter(([file, text]) => !/^texts/.test(file) && /donor/i.test(text));
+  assert.deepEqual(naming.map(([file]) => file), ['state/lot_fields.js']);
+});
+
+test('the limits of entries are those of the server', () => {
+  for (const [name, ofServer] of Object.entries({
+    ADDRESS_BYTES: 'max_address_bytes',
+    DOCUMENT_NUMBER_MAX: 'max_skipped_invoice_number',
+    INVOICE_TEXT_BYTES: 'max_invoice_text_bytes',
+    PADDLE_BYTES: 'max_paddle_bytes',
+    BIDDER_BYTES: 'max_bidder_bytes',
+    CARDS_AT_ONCE: 'max_new_accounts',
+    DURATION_MAX_SECONDS: 'max_duration_seconds',
+    FEE_TIERS: 'max_fee_tiers',
+    GUESTS_OF_POSTER: 'max_link_uses',
+    HOUSE_NAME_BYTES: 'max_house_name_bytes',
+    HOUSE_TEXT_BYTES: 'max_house_text_bytes',
+    IMAGE_BYTES: 'max_body_bytes',
+    IMAGES_A_LOT: 'max_images',
+    DESCRIPTION_BYTES: 'max_description_bytes',
+    PLACE_BYTES: 'max_place_bytes',
+    TICKET_SEATS: 'max_seats_of_unit',
+    SALE_SEATS: 'max_seats_of_sale',
+    SEAT_QUESTION_BYTES: 'max_seat_question_bytes',
+    SEAT_CHOICES: 'max_seat_choices',
+    SEAT_CHOICE_BYTES: 'max_seat_choice_bytes',
+    GUEST_MAIL_SUBJECT_BYTES: 'max_announcement_subject_bytes',
+    GUEST_MAIL_TEXT_BYTES: 'max_announcement_text_bytes',
+    SPONSORS: 'max_sponsors',
+    SPONSOR_NAME_BYTES: 'max_sponsor_name_bytes',
+    SPONSOR_URL_BYTES: 'max_sponsor_url_bytes',
+    PRIVACY_NOTICE_BYTES: 'max_privacy_notice_bytes',
+    ITEM_DESCRIPTION_BYTES: 'max_item_description_bytes',
+    LEVEL_TEXT_BYTES: 'max_level_text_bytes',
+    ITEM_LEVELS: 'max_item_levels',
+    ITEM_NAME_BYTES: 'max_item_name_bytes',
+    ITEM_UNITS: 'max_item_units', HELD_UNITS: 'max_held_units',
+    PURCHASE_LINES: 'max_purchase_lines', UNAPPROVED_SEATS: 'max_unpaid_seats',
+    SEAT_NAME_BYTES: 'max_seat_name_bytes', SEAT_ANSWER_BYTES: 'max_seat_answer_bytes',
+    SIGN_IN_PAGE_BYTES: 'max_link_page_bytes',
+    CHARGES_AT_ONCE: 'max_charges_of_request',
+    RECEIPT_TEXT_BYTES: 'max_receipt_text_bytes',
+    LOT_UNITS: 'max_lot_units',
+    VIDEO_URL_BYTES: 'max_video_url_bytes',
+    OPEN_LOTS_OF_SELLER: 'max_open_auctions',
+    SALE_INTERVAL_MAX_SECONDS: 'max_interval_seconds',
+    SALE_LOTS: 'max_sale_lots',
+    SALE_NAME_BYTES: 'max_sale_name_bytes',
+    SALE_TERMS_BYTES: 'max_terms_bytes',
+    SEARCH_BYTES: 'max_search_bytes',
+    SOFT_CLOSE_MAX_TIMES: 'max_soft_close_times',
+  })) assert.equal(limits[name], serverLimit(ofServer), name);
+  assert.equal(limits.SOFT_CLOSE_MAX_MINUTES * 60, serverLimit('max_soft_close_seconds'));
+  assert.equal(limits.AMOUNT_MAX * 10 ** limits.AMOUNT_DECIMALS, serverLimit('max_money_units'));
+  assert.equal(limits.CARD_DAYS * 86_400, serverLimit('max_link_seconds'));
+});
+
+test('the requests of the page stay within the limits of the server', () => {
+  for (const [name, ofServer] of Object.entries({
+    AUCTIONS_PER_PAGE: 'max_auction_page',
+    AUDIT_ROWS_SEARCHED: 'max_audit_page',
+    BULK_BIDS_A_REQUEST: 'max_bulk_bids',
+    CODES_A_REQUEST: 'max_codes',
+    DEVICE_STATE_BYTES: 'max_device_state_bytes',
+    HISTORY_EXPORT_PAGE: 'max_history_page_events',
+    LOTS_A_REQUEST: 'max_bulk_auctions',
+    LOTS_REQUEST_BYTES: 'max_body_bytes',
+    MARKS_A_REQUEST: 'max_marked_auctions',
+    NAMES_A_REQUEST: 'max_names',
+    PEOPLE_A_REQUEST: 'max_account_page',
+    PEOPLE_SHOWN: 'max_account_page',
+    SEARCH_RESULTS: 'max_auction_page',
+  })) assert.ok(limits[name] <= serverLimit(ofServer), name);
+  assert.ok(limits.NAMED_LOTS <= serverLimit('max_named_lots'));
+  assert.ok(limits.STREAM_SILENCE_MS > 2 * serverLimit('stream_ping_ms'));
+  assert.ok(limits.LINK_MAX_SECONDS > serverLimit('max_link_seconds'));
+});
+
+// Those that a source compares with `code`, and those in the tables in which it looks `code` up.
+function errorCodesIn(text) {
+  const all = (pattern, within = text) => [...within.matchAll(pattern)].map(([, found]) => found);
+  const tables = all(/\b([A-Z_]+)(?:\[|\.includes\()(?:error\.)?code\b/g);
+  return [...all(/\bcode [!=]== '(\w+)'/g), ...tables.flatMap((name) => (
+    all(/(\w+)[':]/g, all(new RegExp(`const ${name} = ([^;]+);`, 'g'))[0])))];
+}
+
+test('the server has each error code that the page looks for', () => {
+  const used = [...sources.values()].flatMap(errorCodesIn);
+  for (const code of ['link_used', 'fees_rise', 'below_price']) {
+    assert.ok(used.includes(code), code);
+  }
+  const known = schemas.ErrorCode.oneOf.map((code) => code.const);
+  assert.deepEqual(used.filter((code) => !known.includes(code)), []);
+});
+
+test('the page offers each reason, method of payment and kind of line', () => {
+  assertSame(Object.keys(REASON_WORDS), schemas.CorrectionReason.enum);
+  assertSame(Object.keys(METHODS), schemas.PaymentMethod.enum);
+  assertSame(Object.keys(FREE_LINES), schemas.NewInvoiceLine.properties.kind.enum);
+});

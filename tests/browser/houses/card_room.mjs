@@ -1,0 +1,27 @@
+// An open gala that takes cards, shared by the tests of one file.
+
+import assert from 'node:assert/strict';
+
+import { eventually } from '../harness/expect.mjs';
+import { CARDS, startFakeStripe } from '../servers/fake_stripe.mjs';
+import { GalaRoom } from './gala_room.mjs';
+
+export async function openCardRoom(t, browser) {
+  const fake = await startFakeStripe();
+  const room = await GalaRoom.open(t, browser, 'en-GB', fake.env);
+  t.after(() => fake.close());
+  const path = `/api/sales/${room.sale.id}`;
+  await room.operator.request('PATCH', path, { card_limit: 500 });
+  await room.api('POST', 'open', {});
+  return Object.assign(room, {
+    fake, path,
+    at: (key) => `#/operators/sales/${room.sale.id}/${key}`,
+    invoiceOf: async ({ number }) => (await room.api('GET', `invoices/${number}`)).invoice,
+    async saveCard(guest, consent = 500, number = CARDS.good) {
+      await guest.request('PUT', `${path}/card_consent`, { up_to: consent });
+      fake.saveCard((await guest.request('POST', '/api/me/card', {})).url, number);
+      await eventually(async () => (
+        assert.ok((await guest.request('POST', '/api/me/card/check', {})).card)));
+    },
+  });
+}

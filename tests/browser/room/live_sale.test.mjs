@@ -1,0 +1,110 @@
+// A mixed sale on three nodes, with console, projector and three phones, through to the invoices.
+
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { test } from 'node:test';
+
+import { eventually, expectText } from '../harness/expect.mjs';
+import { scenarios } from '../harness/scenarios.mjs';
+import { Account } from '../houses/account.mjs';
+import { LiveRoom, withParts } from '../houses/live_room.mjs';
+import { GavelCluster } from '../servers/gavel_cluster.mjs';
+import { send } from '../servers/gavel_process.mjs';
+import { LateProxy } from '../servers/late_proxy.mjs';
+
+const adminToken = randomUUID();
+const { browser, server } = scenarios({ launch: () => GavelCluster.launch({ adminToken }) });
+
+test('a mixed sale goes on when its leader is killed during a lot', async (t) => {
+  const cluster = server();
+  const card = await eventually(() => send('POST', `${cluster.gatewayUrl}/api/accounts`,
+    { count: 1, role: 'operator' }, { Authorization: `Bearer ${adminToken}` }));
+  cluster.operator = await Account.join(cluster, (await card.json()).accounts[0].link, 'Olga');
+  const room = await LiveRoom.open(t, browser(), cluster, [
+    { name: 'Clock' }, { name: 'Hamper', live: false }, { name: 'Chairs', units: 6 },
+    { name: 'Vase' }, { name: 'Rug' },
+  ], { fees: { premium: [{ percent: 10 }] } });
+  const proxy = await LateProxy.to(cluster.dashboardUrl, 700);
+  t.after(() => proxy.close());
+  const rita = await room.seat('Rita', '77');
+  const clerk = await room.console();
+  const wall = withParts(await clerk.openTab(`#/screen?sale=${room.sale.id}`));
+  const ann = await room.phone('Ann');
+  const bob = await room.phone('Bob');
+  const slow = await room.phone('Cy', { url: proxy.url });
+
+  // Bob leaves a maximum and bids on the timed lot. The banner brings him back.
+  await bob.page.getByRole('link', { name: 'Lot 4: Vase' }).click();
+  await bob.sale.getByLabel('Your maximum').fill('150');
+  await bob.tap(150);
+  await expectText(bob.sale, /You lead/);
+  await bob.go(`#/auctions/${room.ids[1]}`);
+  await expectText(bob.page.locator('h2:visible'), 'Hamper');
+  await bob.tap(100);
+  await clerk.type('n');
+  await expectText(bob.notices, /Coming up: Vase\s+It is 2 lots away/);
+  await bob.part('banner').click();
+
+  // The room has the clock at Ann's amount, and is quicker than the slow phone.
+  await clerk.typeAhead(' ', async () => {
+    await ann.tap(100);
+    await ann.expect('main', /You have it at £100/);
+  });
+  await clerk.type('r');
+  await ann.expect('main', /against you. The room has it at £100/);
+  await expectText(ann.notices, /took the room’s bid of £100.00 instead of yours/);
+  await slow.page.route('**/bid', (route) => clerk.type(' ').then(() => route.continue()),
+    { times: 1 });
+  await slow.tap(110);
+  await slow.expect('bidding', /Bid £120.*Your bid of £110 came too late/s);
+  await room.expectLot(0, 'ON_BLOCK', 110, '#room');
+  await clerk.type('ww');
+  await wall.expect('board', /Clock.*£110.*£120.*In the room.*Last call/s);
+  await clerk.type('s77\n');
+  await bob.expect('main', /Sold in the room for £110/);
+
+  await clerk.type('n');
+  await ann.expect('bidding', /£600, £660 with/);
+  await ann.tap(100);
+  await clerk.expect('leader', /^Online: Ann/);
+  await clerk.ready();
+  const leader = (await cluster.status()).nodes.find(({ role }) => role === 'leader');
+  await cluster.kill(leader.node_id);
+  await clerk.type(' ');
+  await eventually(async () => {
+    await clerk.type('\n'); // if the election outlasts the page's own attempts
+    await room.expectLot(2, 'ON_BLOCK', 110, '#room');
+  });
+  await slow.tap(120);
+  await clerk.expect('leader', /^Online: Cy/);
+  await clerk.type('s');
+  await slow.expect('main', /Sold to you for £120/);
+  await wall.expect('board', /Chairs.*Sold for\s+£120.*6 × £120 = £720/s);
+
+  // Ann's bid misses the hammer, and the auctioneer takes it after all.
+  await clerk.type('n ');
+  await bob.expect('main', /You have it at £120/);
+  await ann.page.route('**/bid', (route) => clerk.type('s').then(() => route.continue()),
+    { times: 1 });
+  await ann.tap(130);
+  await ann.expect('bidding', /The hammer has fallen/);
+  await clerk.expect('news', /^Late bid: £130, Ann/);
+  await clerk.type('u');
+  await expectText(bob.notices, /The hammer was taken back/);
+  await ann.tap(130);
+  await clerk.expect('price', '£140');
+  await clerk.type('snpn');
+  await ann.expect('main', /No further lots/);
+
+  await room.operator.request('POST', `/api/sales/${room.sale.id}/close`, {});
+  const totals = [];
+  for (const bidder of [rita, bob.bidder, slow.bidder]) {
+    totals.push((await room.operator.request('GET',
+      `/api/sales/${room.sale.id}/invoices/${bidder.slice(1)}`)).invoice.total);
+  }
+  assert.deepEqual(totals, [121, 264, 792]);
+  await expectText(wall.page.locator('.screen-raised'), /£1,070/);
+  await slow.go('#/mine/purchases');
+  await expectText(slow.page.getByRole('main'), /Chairs.*£720\.00.*£792\.00/s);
+  room.expectNoProblems();
+});
