@@ -66,6 +66,7 @@ declare module '*/purchases_page.js' {
 }
 
 declare module '*/ask_name.js' {
+  function identifyBidder(identity: Model['identity']): Promise<string | null>;
   function askName(identity: Model['identity'], reason?: string, action?: string): Promise<boolean>;
 }
 
