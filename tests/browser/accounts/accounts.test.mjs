@@ -6,7 +6,6 @@ import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 
 import { takeOver } from '../../../frontend/static/state/device_state.js';
-import { faultsOn } from '../harness/axe.mjs';
 import {
   eventually, expectAttribute, expectCount, expectEqual, expectText, expectValue,
 } from '../harness/expect.mjs';
@@ -180,8 +179,7 @@ scenario('a second device joins by a code, with the name, the watch list and the
     await dashboard.go('#/account');
     await button(page, 'Show a code').click();
     await expectText(page.getByRole('main'), /Not all of your watch list/);
-    assert.deepEqual(await faultsOn(page), []);
-    await dashboard.expectToFit();
+    await dashboard.inspect('the code for another device');
     const link = await scan(dashboard, page.locator('.device-code svg'));
     await withAnother(dashboard, async (other) => {
       await other.go(new URL(link).hash);
@@ -209,10 +207,8 @@ scenario('strangers see numbers and a way to sign in, accounts see names', async
   await expectText(dashboard.leader, `by #${ann.number} · 1 bid`);
   await expectCount(dashboard.bidButtons, 0);
   await expectEqual(() => sections(dashboard), ['auctions', 'history']);
-  assert.deepEqual(await faultsOn(dashboard.page), []);
   await dashboard.sale.getByRole('link', { name: 'Sign in to bid' }).click();
   await expectText(dashboard.page.getByRole('main'), /Scan the code on your sign-in slip\./);
-  assert.deepEqual(await faultsOn(dashboard.page), []);
 
   await joinAs(dashboard, 'bidder', 'Ben');
   const name = `Ann #${ann.number}`;
@@ -269,7 +265,6 @@ scenario('users can change their names and sign out, here or everywhere', async 
   await page.getByRole('textbox', { name: 'Your name' }).fill('Ann');
   await button(page, 'Save').click();
   await expectText(account(dashboard), /^Ann\s/);
-  assert.deepEqual(await faultsOn(page), []);
 
   const signOut = async (tab, name) => {
     await tab.go('#/account');
@@ -419,7 +414,6 @@ scenario('operators change limits, suspend, delete and give out new links', asyn
   await search.fill('philip');
   const row = person(dashboard, 'Philippa');
   await expectText(row, /Bidder\s+\d+\s+–\s+\$100\.00\s+\$0\.00$/);
-  assert.deepEqual(await faultsOn(page), []);
 
   await row.getByRole('button').click();
   await dialog.getByLabel('Limit').fill('much');
@@ -433,7 +427,7 @@ scenario('operators change limits, suspend, delete and give out new links', asyn
   await expectCount(button(dialog, 'Activate'), 1);
   await button(dialog, 'New link').click();
   const link = await dialog.locator('.new-link p').innerText();
-  assert.deepEqual(await faultsOn(page), []);
+  await dashboard.inspect('a person with a new link');
   await button(dialog, 'Close').click();
   await expectText(row, /^Philippa Suspended\s+Seller\s+\d+\s+–\s+\$250\.00/);
 
@@ -483,7 +477,6 @@ scenario('cards are printed alone, ten on a page, and their codes lead to the li
     await button(page, 'Make slips').click();
     const cards = page.getByRole('list', { name: 'Sign-in slips' }).getByRole('listitem');
     await expectCount(cards, 12);
-    assert.deepEqual(await faultsOn(page), []);
     await expectText(cards.first(),
       /^#\d+\s+Scan the code, .*\$250\.00\. Scan it by [^\n]+\.\s+http:\S+\/#\/in\/\S+$/);
     const link = await cards.first().locator('.guest-card-link').innerText();
@@ -513,7 +506,6 @@ scenario('a poster lets many guests join, until it is revoked', async (dashboard
   await expectText(poster, /^Scan to bid\s+Write your name, .*\$20\.00\.\s+http:\S+\/#\/in\/\S+$/);
   // The server's address in this test is one that phones cannot reach.
   await expectText(page.locator('.print-panel .note'), /choose an address under Setup/);
-  assert.deepEqual(await faultsOn(page), []);
   const link = await poster.locator('.guest-card-link').innerText();
 
   await page.emulateMedia({ media: 'print' });
@@ -559,7 +551,6 @@ scenario('the audit log can be filtered and read page by page', async (dashboard
   await expectCount(rows, 50);
   await button(page, 'Older').click();
   await eventually(async () => assert.ok(await rows.count() > 60));
-  assert.deepEqual(await faultsOn(page), []);
   await page.getByLabel('Account').fill(`#${ann.number}`);
   await page.getByLabel('Show').selectOption('Refusals');
   await expectCount(rows, 1);

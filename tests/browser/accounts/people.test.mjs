@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { findPeople } from '../../../frontend/static/state/people.js';
-import { faultsOn } from '../harness/axe.mjs';
 import { eventually, expectCount, expectText } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { Account } from '../houses/account.mjs';
@@ -56,7 +55,7 @@ scenario('the desk approves with one press, and merges two accounts', async (das
   await page.getByText(`Cy O’Hart #${cy.number} can bid.`).waitFor();
 
   await field(page, `account-${twin.number}`).waitFor();
-  assert.deepEqual(await faultsOn(page), []);
+  await dashboard.inspect('people who wait');
   await field(page, `account-${twin.number}`).click();
   await button(dialog, 'Merge').click();
   await field(page, 'into').fill('O\'Hart, Cy');
@@ -171,7 +170,7 @@ scenario('People has the paddles of the sale, and adds a helper', async (dashboa
   await field(dialog, 'name').fill('Cleo');
   await page.keyboard.press('Enter');
   const link = await dialog.locator('.new-link p').innerText();
-  assert.deepEqual(await faultsOn(page), []);
+  await dashboard.inspect('a new helper');
   await button(dialog, 'Close').click();
   await expectText(rows, /^Cleo\s+Clerk/);
   const { account } = await (await Account.join(gavel, link, 'Cleo')).request('GET', '/api/me');

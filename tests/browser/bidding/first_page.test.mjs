@@ -1,16 +1,13 @@
 // The first page of a house without accounts and sales: the welcome, the short form, the controls
-// on the cards and the newest events. PICTURES=folder saves pictures of it.
+// on the cards and the newest events.
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 import { REORDER_MS } from '../../../frontend/static/limits.js';
-import { faultsOn } from '../harness/axe.mjs';
 import { eventually, expectCount, expectText } from '../harness/expect.mjs';
-import { layoutFaultsOn, setTextSize } from '../harness/layout.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { Account } from '../houses/account.mjs';
 import { GavelProcess, send } from '../servers/gavel_process.mjs';
@@ -19,7 +16,6 @@ const { scenario } = scenarios();
 const run = promisify(execFile);
 const BENCHMARK = fileURLToPath(new URL('../../../evaluation/benchmark.py', import.meta.url));
 const LAPTOP = { width: 1366, height: 768 };
-const PHONE = { width: 390, height: 844 };
 const OWN_SERVER = { launch: () => GavelProcess.launch(), viewport: LAPTOP };
 
 const button = (place, name) => place.getByRole('button', { name, exact: true });
@@ -37,22 +33,12 @@ async function enterName({ dialog }, name) {
   await button(dialog, 'Bid').click();
 }
 
-async function checkLook({ page }, name) {
-  for (const [device, viewport] of Object.entries({ phone: PHONE, laptop: LAPTOP })) {
-    await page.setViewportSize(viewport);
-    assert.deepEqual(await faultsOn(page), [], `${name} on a ${device}`);
-    assert.deepEqual(await layoutFaultsOn(page), [], `${name} on a ${device}`);
-    if (process.env.PICTURES === undefined) continue;
-    await page.screenshot({ path: join(process.env.PICTURES, `${name}-${device}.png`) });
-  }
-}
-
 scenario('a newcomer creates a lot, bids from two windows, closes it and sees the history',
   async (first, gavel) => {
     const { page } = first;
     await expectText(page.locator('h2:visible'), 'Gavel is running.');
     await expectText(page.locator('.nav a:visible'), 'Lots\nHistory\nStatus\nAPI');
-    await checkLook(first, 'first');
+    await first.inspect('first');
     await button(page, 'Start the auction').click();
     await expectText(first.card('Laptop').locator('.price'), '$50.00');
     const [lot] = await gavel.auctions();
@@ -118,10 +104,7 @@ scenario('the lot of the shown command appears, and can be closed from its card 
     await page.reload();
     await expectText(recent(dashboard).first(), 'alice bid $240 on Road bicycle');
     await page.locator('.notice-dismiss').evaluateAll((all) => all.forEach((one) => one.click()));
-    await checkLook(dashboard, 'floor');
-    await page.setViewportSize(PHONE);
-    await setTextSize(page, 32);
-    assert.deepEqual(await layoutFaultsOn(page), []);
+    await dashboard.inspect('floor');
   }, OWN_SERVER);
 
 scenario('a card keeps a typed amount, explains a refusal, and sends a double click once',

@@ -6,7 +6,6 @@ import { createHash, webcrypto } from 'node:crypto';
 import { test } from 'node:test';
 
 import '../harness/texts.mjs';
-import { faultsOn } from '../harness/axe.mjs';
 import { eventually, expectCount, expectText } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 
@@ -48,7 +47,6 @@ scenario('a downloaded receipt and proof pass the check, and an altered act is s
     await expectText(dashboard.sale, /Sold for\s+\$9\.00/);
     await dashboard.go('#/mine/bids');
     await expectText(row, /Lost/);
-    assert.deepEqual(await faultsOn(page), []);
     const proof = await dashboard.download(row.getByRole('link', { name: 'Proof' }));
     assert.equal(proof.name, `proof-${id}.jsonl`);
 
@@ -67,7 +65,7 @@ scenario('a downloaded receipt and proof pass the check, and an altered act is s
     await expectText(acts.nth(2), /^3\s+ann bid \$6\.50\s+[\s\S]*Broken here$/);
     await expectText(acts.nth(3), /Not checked$/);
     await expectText(page.locator('.broken-line'), /"bidder":"ann","amount":6\.5/);
-    assert.deepEqual(await faultsOn(page), []);
+    await dashboard.inspect('a broken proof');
 
     await check(dashboard, proof.text, receipt.text.replace(/hash="./, (found) => (
       found.endsWith('0') ? 'hash="1' : 'hash="0')));
@@ -204,7 +202,7 @@ scenario('the page checks a proof without sending it', async (dashboard) => {
   page.on('request', (request) => sent.push(request.url()));
   await check.click();
   await expectText(status, `The proof is intact: lot 9, 4 entries, head ${head}.`);
-  assert.deepEqual(await faultsOn(page), []);
+  await dashboard.inspect('an intact proof');
   await choose(lines.filter((line, i) => i !== 3).join('\n'));
   await check.click();
   await expectText(status, 'Entry 3 was dropped or moved: entry 4 is in its place.');

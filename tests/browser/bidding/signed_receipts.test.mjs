@@ -11,6 +11,7 @@ import { after, before, test } from 'node:test';
 import { launchBrowser } from '../harness/dashboard_page.mjs';
 import { eventually, expectCount, expectText, SLOWNESS } from '../harness/expect.mjs';
 import { GalaRoom } from '../houses/gala_room.mjs';
+import { EXECUTABLE } from '../servers/gavel_process.mjs';
 
 const timeout = 90_000 * SLOWNESS;
 
@@ -40,7 +41,7 @@ function verified(t, proof, receipt) {
   const folder = mkdtempSync(join(tmpdir(), 'gavel-receipt-'));
   t.after(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'receipt.json'), receipt);
-  const { status, stdout } = spawnSync(process.env.GAVEL_BIN,
+  const { status, stdout } = spawnSync(EXECUTABLE,
     ['verify', '-', '--receipt', join(folder, 'receipt.json')], { input: proof, encoding: 'utf8' });
   assert.equal(status, 0, stdout);
   assert.doesNotMatch(stdout, /CHECK/);

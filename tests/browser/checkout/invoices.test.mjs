@@ -5,7 +5,6 @@ import assert from 'node:assert/strict';
 
 import '../harness/texts.mjs';
 import { costOf } from '../../../frontend/static/state/fees.js';
-import { faultsOn } from '../harness/axe.mjs';
 import {
   chooseMethod, chooseOnLine, openBill, PAY, switchOff, typeAmount,
 } from '../harness/checkout_page.mjs';
@@ -95,11 +94,6 @@ function expectPrinted({ page }, ...patterns) {
   });
 }
 
-async function expectUsable(dashboard, what) {
-  assert.deepEqual(await faultsOn(dashboard.page), [], what);
-  await dashboard.expectToFit(what);
-}
-
 const expectFocus = ({ page }, name) => eventually(async () => (
   assert.equal(await page.evaluate(() => document.activeElement.name), name)));
 
@@ -135,7 +129,7 @@ scenario('an operator enters the house’s details and the fees of a sale', asyn
   })) await field(page, label).fill(text);
   await press(page, 'Create the sale');
   await expectFocus(dashboard, 'premium_tax_percent');
-  await expectUsable(dashboard, 'fees');
+  await dashboard.inspect('fees');
   await field(page, 'Tax on the premium in %').fill('20');
   await press(page, 'Create the sale');
   await page.getByRole('link', { name: 'Add a lot' }).click();
@@ -182,7 +176,6 @@ scenario('a guest sees the cost before bidding, and then the invoice', async (da
   await expectText(dashboard.rules, /premium on the price: 20% up to €1,000, 15% above\./);
   const { y, height } = await cost.boundingBox();
   assert.ok(y > PHONE.height * 0.75 && y + height < PHONE.height, 'it is fixed with the button');
-  await expectUsable(dashboard, 'cost');
   await press(page, 'Other amount');
   await page.keyboard.type('1250');
   await expectText(page.locator('.typed-cost'), '€1,250, €1,535 with premium and tax');
@@ -219,7 +212,6 @@ scenario('a guest sees the cost before bidding, and then the invoice', async (da
     `https://pay.example/160133?for=${sale.id}-${ann.number}`);
   await expectCount(page.getByRole('img', { name: 'Code for your banking app' }), 1);
   await expectText(main(dashboard), /Tax of 20% on €244\.17\s+€48\.83\s+Total\s+€1,601\.33/);
-  await expectUsable(dashboard, 'purchases');
   await press(page, 'Print');
   await expectPrinted(dashboard,
     /Preliminary bill .* Balance €1,601\.33 Pay within a week\. Key for bid receipts: [\da-f ]{39}$/);
@@ -239,7 +231,6 @@ scenario('the keyboard alone takes a payment, hands over the lots and prints', a
   await keyboard.press('Enter');
   await dashboard.page.locator(`${PAY}:focus`).waitFor();
   await expectText(balance(dashboard), 'To pay €1,601.33');
-  await expectUsable(dashboard, 'checkout');
   for (const key of ['Shift+Tab', 'Shift+Tab', 'ArrowDown', 'Enter']) await keyboard.press(key);
   await expectText(status(dashboard),
     `Recorded that Ann Lee #${ann.number} has paid €1,601.33 at your card terminal.`);
@@ -329,7 +320,7 @@ scenario('of two clerks who take the same payment, one is refused', async (dashb
   assert.equal((await mark).postDataJSON().bidder, `#${bob.number}`);
   // A sale has one kind of bill, and one place to pay it.
   await expectCount(page.getByRole('button', { name: /^Print|^Mark as paid/ }), 0);
-  await expectUsable(dashboard, 'collection');
+  await dashboard.inspect('collection');
   await page.getByRole('link', { name: 'Not paid yet' }).click();
   await expectText(balance(dashboard), 'To pay €91.00');
 });
@@ -346,7 +337,7 @@ scenario('a credit note, refund and payout leave a report without open balances'
     '1 bill is not paid. 1 buyer has a credit. 1 consignor is not paid. '
     + 'Invoices not issued yet: 2.');
   assert.match(await csv(), new RegExp(`,-41\\.33,{6}\r\n'=Bob Lee #${bob.number},91,{6}\r\n`));
-  await expectUsable(dashboard, 'report');
+  await dashboard.inspect('report');
 
   await follow('Checkout');
   await dashboard.chooseMore('Issue all invoices');
@@ -382,7 +373,6 @@ scenario('a credit note, refund and payout leave a report without open balances'
     await finish(dashboard, 'Save');
     await expectText(balance(dashboard), owed);
   }
-  await expectUsable(dashboard, 'consignors');
   await chooseMethod(page, 'transfer');
   await press(page, 'Pay out €1,097.60 by transfer');
   await expectPrinted(dashboard,
@@ -407,7 +397,6 @@ scenario('a German spreadsheet gets its numbers, and an auditor the report', asy
   await signInAs(dashboard, auditor, 'Ada', '#/operators/report');
   const { text } = await dashboard.downloadFromMenu('Bericht (CSV)');
   assert.match(text, /^\ufeffAuktion;Spring;{6}\r\n.*\r\nBar;141;51,33;0;89,67;;;\r\n/s);
-  await expectUsable(dashboard, 'German report');
 }, { live: false, contextOptions: { locale: 'de-DE', viewport: PHONE } });
 
 scenario('a sale without fees has no word about them', async (dashboard) => {

@@ -119,7 +119,6 @@ test('a guest', async (t) => {
       { sale_id: id, name: 'Vase', starting_bid: 100, increments: 10 });
     await ann.go(`#/auctions/${lot.id}`);
     await ann.shows('.bid-box', '€110, €132 with');
-    await ann.inspect('bid-costs');
   });
 
   await t.test('is told that no card was saved only if Stripe says so', async () => {

@@ -1,11 +1,10 @@
 // The desk settles one evening that is full of slips, once in each language. With
-// EVENING_PICTURES=folder the test leaves its pages, printed documents and mails there.
+// PICTURES=folder the test leaves its pages, printed documents and mails there.
 
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { faultsOn } from '../harness/axe.mjs';
 import { chooseOnLine } from '../harness/checkout_page.mjs';
 import { eventually, expectCount, expectEqual, expectText } from '../harness/expect.mjs';
 import { chosenLanguages } from '../harness/language_choice.mjs';
@@ -15,7 +14,7 @@ import { Account } from '../houses/account.mjs';
 import { GavelProcess, send } from '../servers/gavel_process.mjs';
 import { MailServer } from '../servers/mail_server.mjs';
 
-const PICTURES = process.env.EVENING_PICTURES;
+const PICTURES = process.env.PICTURES;
 const HOUSE = { name: 'Hill & Vale', currency: 'EUR', iban: 'DE89370400440532013000' };
 const FEES = {
   premium: [{ percent: 10 }], premium_tax_percent: 20,
@@ -93,13 +92,7 @@ async function deskOf(dashboard, { mails }, language) {
       await search.fill(party);
       await search.press('Enter');
     },
-    async expectUsable(name) {
-      assert.deepEqual(await faultsOn(page), [], name);
-      await dashboard.expectToFit(name);
-      if (!PICTURES) return;
-      await page.evaluate(() => scrollTo(0, 0));
-      await page.screenshot({ path: fileOf(`${name}.png`), fullPage: await dialog.count() === 0 });
-    },
+    inspect: (name) => dashboard.inspect(name),
     async expectPrinted(name, ...parts) {
       await expectWords(page.locator('.papers'), ...parts);
       await idle();
@@ -174,7 +167,7 @@ async function enterResults(desk, { api, lots, bidUpTo, cy, language }) {
   await bidUpTo(cy, lots.Lamp, 30);
   await desk.submit();
   await expectWords(dialog, texts.desk.changedMeanwhile, money(25));
-  await desk.expectUsable('hammer');
+  await desk.inspect('hammer');
   await desk.agree();
 
   await desk.enter('paper', 1, 'bob', 50);
@@ -191,7 +184,7 @@ async function checkOutEarly(desk, { api, language }) {
   await expectWords(panel, `${checkout.toPay} ${money(61.6)}`, checkout.lacksHouseAddress,
     checkout.stillLeads({ lots: `2. Clock (${money(20)})` }),
     checkout.asConsignor({ state: checkout.gets({ amount: money(88) }) }));
-  await desk.expectUsable('checkout');
+  await desk.inspect('checkout');
   await desk.chooseMore(checkout.issueAll);
   await expectWords(desk.dialog, checkout.lacksHouseAddress, checkout.lacksTaxNumber);
   await desk.press(texts.shell.cancel);
@@ -230,7 +223,6 @@ async function payConsignor(desk) {
   await expectWords(balance, checkout.nothingDue);
   await step(checkout.undo, {}, `${checkout.toPay} ${money(24)}`);
   await step(checkout.takeBack, { amount: 50 }, `${checkout.toPayOut} ${money(26)}`);
-  await desk.expectUsable('consignor');
   await desk.press(checkout.payOut({ amount: money(26), method: 'cash' }));
   await expectWords(desk.dialog, checkout.openLots({ lots: '4. Rug' }),
     checkout.unpaidLots({ lots: '3. Lamp' }));
@@ -255,7 +247,7 @@ async function refund(desk) {
   await desk.fill(dialog, { amount: 15 });
   await desk.submit();
   await expectWords(dialog, checkout.reducesWanted);
-  await desk.expectUsable('refund');
+  await desk.inspect('refund');
   await desk.agree({ reduces: 'yes' });
   await expectWords(panel, invoice.settled, checkout.issueFurther);
   await desk.press(checkout.finish);
@@ -302,7 +294,6 @@ async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin, language }
   await desk.follow(checkout.report);
   await expectWords(main, checkout.noneOpen, `${checkout.income} ${money(90.5)}`,
     `${checkout.netIncome} ${money(75.5)}`, `${checkout.cashBox} ${money(115.6)}`);
-  await desk.expectUsable('report');
   assert.match((await desk.download(texts.report.file)).text.replaceAll(';', ','),
     new RegExp(`\n3,Lamp,Bob.* \\(#${bob.number}\\),Ann.* \\(#${ann.number}\\),100,10,10,`));
 
@@ -318,7 +309,7 @@ async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin, language }
   await desk.fill(page, { sale: '' });
   await desk.press(settlement.printAll);
   await expectText(page.locator('.paper tbody th'), /^\d+\. Jam$/);
-  await desk.expectUsable('collection');
+  await desk.inspect('collection');
   await desk.press(settlement.payAll);
   await expectWords(main, settlement.outsideSales({ debts: settlement.nothingOwed }));
 }

@@ -4,7 +4,6 @@
 import assert from 'node:assert/strict';
 import { afterEach } from 'node:test';
 
-import { faultsOn } from '../harness/axe.mjs';
 import { eventually, expectCount, expectText } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { Account } from '../houses/account.mjs';
@@ -72,15 +71,6 @@ async function sellTo(bidders, name) {
   return id;
 }
 
-async function expectUsable(dashboard, what) {
-  const { page } = dashboard;
-  assert.deepEqual(await faultsOn(page), []);
-  const size = page.viewportSize();
-  await page.setViewportSize({ width: 360, height: 740 });
-  await dashboard.expectToFit(what);
-  await page.setViewportSize(size);
-}
-
 // ---- Mails -----------------------------------------------------------------------
 
 scenario('operators see why a mail has failed, and send it again', async (dashboard) => {
@@ -100,7 +90,7 @@ scenario('operators see why a mail has failed, and send it again', async (dashbo
   await page.getByRole('textbox', { name: 'E-mail address' }).fill('oskar@example.org');
   await button(page, 'Send a test mail').click();
   await expectText(status(dashboard, 'Not sent'), /^Not sent: .*552 /);
-  await expectUsable(dashboard, 'mails');
+  await dashboard.inspect('mails');
 
   await mails.close();
   await button(page, 'Try again now').click();
@@ -130,7 +120,7 @@ scenario('a refused mail leads to the correction of its address', async (dashboa
   await button(rowsOf(dashboard, 'Not sent yet').filter({ hasText: 'Vera' }),
     'Correct the address').click();
   await dialog.getByLabel('E-mail address').fill('vera@example.org');
-  await expectUsable(dashboard, 'the correction of an address');
+  await dashboard.inspect('the correction of an address');
   await button(dialog, 'Correct the address').click();
   await expectCount(status(dashboard, 'The address is corrected'), 1);
   await mails.start();
@@ -177,7 +167,6 @@ scenario('the form of the house keeps what it does not change', async (dashboard
   await page.getByLabel('Bidders see').selectOption('Numbers only');
   await page.getByLabel('The staff signs in').selectOption('With passkeys');
   await save(['Hall', 'Europe/Paris', 'de', 'hidden', 'passkey']);
-  await expectUsable(dashboard, 'house');
 
   // Another operator chooses a zone that browsers do not list.
   await dashboard.go('#/auctions');
@@ -197,7 +186,6 @@ scenario('people see their sessions and end them', async (dashboard) => {
   await dashboard.go('#/account');
   const sessions = page.getByRole('region', { name: 'Sessions' }).getByRole('listitem');
   await expectCount(sessions, 2);
-  await expectUsable(dashboard, 'account');
   await sessions.filter({ hasNotText: 'this browser' }).getByRole('button').click();
   await expectText(sessions, /^Signed in .* \(this browser\)\s+End$/);
   await assert.rejects(elsewhere.request('GET', '/api/sessions'), / 401 /);
@@ -330,7 +318,6 @@ scenario('an operator makes a clerk, who looks after guests and cards', async (d
   await expectText(people.filter({ hasText: 'Carl' }), /Clerk/);
   await expectCount(people.filter({ hasText: 'Olga' }).getByRole('button'), 0);
   await expectCount(button(page, 'Add a helper'), 0);
-  await expectUsable(dashboard, 'people');
 
   await page.getByRole('searchbox', { name: 'Search', exact: true }).fill('gus@');
   await expectText(people, /^Gus\s+Bidder\s+\d+\s+gus@example\.org/);
@@ -395,7 +382,7 @@ scenario('a clerk bids for a guest, reminds winners and takes the payment', asyn
   await button(dialog, 'Send reminders').click();
   await expectText(status(dashboard, 'reminder'),
     `One winner gets a reminder. Cannot be reached by e-mail: Noah #${noah.number}.`);
-  await expectUsable(dashboard, 'payment');
+  await dashboard.inspect('payment');
   await button(bill, 'Mark as paid').click();
   await expectText(headline(dashboard), 'One winner owes $20.00.');
   assert.deepEqual(refused, []);

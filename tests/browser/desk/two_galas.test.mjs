@@ -1,5 +1,5 @@
-// Two galas a year apart give the same paddles to other guests. In each, the console, the paddle
-// raise and the checkout work at once, and their clerks make slips.
+// A gala gives last year's paddles to other guests. The console, the paddle raise and the checkout
+// bill the right guests, although their clerks make slips.
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
@@ -141,10 +141,8 @@ async function addWalkIn(room, door, name) {
   await eventually(
     async () => assert.equal(await door.dialog.getByLabel('Limit').inputValue(), '1000'));
   await door.fill({ name, paddle: '777' });
-  await door.inspect('walk-in');
   await door.confirm('Add a guest');
   await door.shows('.guest-card', '777', name);
-  await door.inspect('guests');
 }
 
 async function assignPledges(room, office) {
@@ -184,58 +182,35 @@ async function takePayments(room, cashier, names) {
   }
 }
 
-async function runGala(room, desks, guests, walkIn) {
-  const { office, clerk, spotter, cashier } = desks;
-  const names = { ...Object.fromEntries(guests.map(([name, paddle]) => [paddle, name])),
-    777: walkIn };
-  await importGuests(room, office, guests);
+// Each guest of last year has bought a lot or given, and has paid. Returns the bills.
+async function prepareLastYear(room) {
+  await room.api('POST', 'items', { name: 'A new roof', levels: [250] });
+  const lots = [];
+  for (const name of ['Vase', 'Trip', 'Wine']) {
+    lots.push(await room.operator.createAuction(
+      { name, starting_bid: 100, live: true, sale_id: room.sale.id }));
+  }
   await room.api('POST', 'open', {});
-  const phone = await phoneOf(room, '101');
-  await Promise.all([clerk.go(pageOf(room, 'live')), spotter.go(pageOf(room, 'orders'))]);
-  await Promise.all([
-    callLots(room, clerk, phone, names),
-    raisePaddles(room, spotter, phone).then(() => addWalkIn(room, cashier, walkIn)),
-  ]);
-  assert.deepEqual((await openWork(room)).map(({ kind, amount }) => [kind, amount]).slice(0, 2),
-    [['knocked_down', 100], ['unknown_paddle', 500]]);
-  await assignPledges(room, office);
-  await takePayments(room, cashier, names);
-  await room.api('POST', `invoices/${room.operator.number}/payments`,
-    { amount: 250, method: 'cash' });
+  for (const [i, [name, paddle]] of LAST_YEAR.entries()) {
+    const [{ number: account }] = await room.operator.makeCards(1, 1_000);
+    await room.operator.request('PATCH', `/api/accounts/${account}`, { name });
+    await room.api('PATCH', 'guests', { guests: [{ account, paddle, table: '1' }] });
+    const bidder = `#${account}`;
+    await room.api('POST', 'items/1/orders', { bidder, amount: 250 });
+    for (const act of lots[i] ? [{ act: 'open' }, { act: 'floor', amount: 100 },
+      { act: 'sell', bidder }, { act: 'finish' }] : []) {
+      const path = `/api/auctions/${lots[i].id}`;
+      const { sequence } = (await room.operator.request('GET', path)).auction.live;
+      await room.operator.request('POST', `${path}/live`, { ...act, sequence });
+    }
+    await room.api('POST', `invoices/${account}/payments`,
+      { amount: lots[i] ? 350 : 250, method: 'cash' });
+  }
   await room.api('POST', 'close', {});
-
-  const { invoices } = await room.api('GET', 'invoices');
-  assert.deepEqual(
-    invoices.map(({ paddle, name, total, balance }) => [paddle, name, total, balance]).sort(), [
-      ['101', names[101], 350, 0], ['103', names[103], 350, 0], ['104', names[104], 100, 0],
-      ['777', walkIn, 250, 0], [PADDLE_OF_OPERATOR, 'Olga', 250, 0]]);
-  assert.deepEqual(await openWork(room), []);
-  return invoices;
+  return (await room.api('GET', 'invoices')).invoices;
 }
 
-test('two galas with the same paddles bill the right guests, and leave no work open', {
-  timeout: 240_000 * SLOWNESS,
-}, async (t) => {
-  const room = await GalaRoom.open(t, browser, 'en-GB');
-  await room.api('POST', 'items', { name: 'A new roof', levels: [250] });
-  for (const name of ['Vase', 'Trip', 'Wine']) {
-    await room.operator.createAuction({
-      name, starting_bid: 100, live: true, sale_id: room.sale.id,
-    });
-  }
-  const start = pageOf(room, '');
-  const desks = {
-    office: await room.visit('Otto', 'operator', start),
-    clerk: withKeys(await room.visit('Cleo', 'clerk', start)),
-    spotter: await room.visit('Sam', 'clerk', start),
-    cashier: await room.visit('Cass', 'clerk', start),
-  };
-  desks.spotter.page.removeAllListeners('dialog');
-  desks.spotter.page.on('dialog', (dialog) => dialog.accept());
-  const first = room.sale;
-  const bills = await runGala(room, desks, LAST_YEAR, 'Eve Moss');
-
-  const { office } = desks;
+async function copySale(room, office) {
   await office.go(pageOf(room, 'edit'));
   await office.fill({ name: 'Not saved' });
   await office.page.goBack();
@@ -250,10 +225,46 @@ test('two galas with the same paddles bill the right guests, and leave no work o
   assert.equal(room.sale.listed, false);
   assert.deepEqual(new Set((await room.api('GET', 'guests')).guests.map(({ table }) => table)),
     new Set([null]));
-  await runGala(room, desks, THIS_YEAR, 'Finn Oak');
+}
 
+test('a gala with last year’s paddles bills the right guests, and leaves no work open', {
+  timeout: 120_000 * SLOWNESS,
+}, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const lastYear = { sale: room.sale, bills: await prepareLastYear(room) };
+  const office = await room.visit('Otto', 'operator', pageOf(room, ''));
+  await copySale(room, office);
+  await importGuests(room, office, THIS_YEAR);
+  await room.api('POST', 'open', {});
+
+  const names = { ...Object.fromEntries(THIS_YEAR.map(([name, paddle]) => [paddle, name])),
+    777: 'Finn Oak' };
+  const phone = await phoneOf(room, '101');
+  const clerk = withKeys(await room.visit('Cleo', 'clerk', pageOf(room, 'live')));
+  const spotter = await room.visit('Sam', 'clerk', pageOf(room, 'orders'));
+  spotter.page.removeAllListeners('dialog');
+  spotter.page.on('dialog', (dialog) => dialog.accept());
+  const cashier = await room.visit('Cass', 'clerk', pageOf(room, ''));
+  await Promise.all([
+    callLots(room, clerk, phone, names),
+    raisePaddles(room, spotter, phone).then(() => addWalkIn(room, cashier, names[777])),
+  ]);
+  assert.deepEqual((await openWork(room)).map(({ kind, amount }) => [kind, amount]).slice(0, 2),
+    [['knocked_down', 100], ['unknown_paddle', 500]]);
+  await assignPledges(room, office);
+  await takePayments(room, cashier, names);
+  await room.api('POST', `invoices/${room.operator.number}/payments`,
+    { amount: 250, method: 'cash' });
+  await room.api('POST', 'close', {});
+
+  const { invoices } = await room.api('GET', 'invoices');
+  assert.deepEqual(
+    invoices.map(({ paddle, name, total, balance }) => [paddle, name, total, balance]).sort(), [
+      ['101', names[101], 350, 0], ['103', names[103], 350, 0], ['104', names[104], 100, 0],
+      ['777', names[777], 250, 0], [PADDLE_OF_OPERATOR, 'Olga', 250, 0]]);
+  assert.deepEqual(await openWork(room), []);
   const { accounts } = await room.operator.request('GET', '/api/accounts');
   assert.equal(accounts.filter(({ name }) => name === 'Ann Lee').length, 1);
-  room.sale = first;
-  assert.deepEqual((await room.api('GET', 'invoices')).invoices, bills);
+  room.sale = lastYear.sale;
+  assert.deepEqual((await room.api('GET', 'invoices')).invoices, lastYear.bills);
 });

@@ -1,12 +1,10 @@
 // The staff's frame: addresses, roles, the overview and its open work, and the layout of each page.
-// With PICTURES=folder, each page is saved there in both sizes.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import '../harness/texts.mjs';
 import { STAFF_PAGES } from '../../../frontend/static/views/frame/staff_pages.js';
-import { faultsOn } from '../harness/axe.mjs';
 import { PAY } from '../harness/checkout_page.mjs';
 import { eventually, expectCount, expectText, SLOWNESS } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
@@ -212,7 +210,7 @@ test('the report begins with its result, and lists each clerk’s payments', OPT
   await expectCount(page.locator('.payment-list tbody tr'), 5);
   await press(page, `Cash · ${ofCleo}`);
   await expectRows('.payment-list td:last-child', ['£180.00', '-£180.00', '£60.10']);
-  assert.deepEqual(await faultsOn(page), []);
+  await ada.inspect('the payments of one clerk');
 
   const { text } = await ada.downloadFromMenu('All payments (CSV)');
   const lines = text.trim().split('\r\n');
@@ -308,9 +306,6 @@ test('a rehearsal is marked on every page of its sale', OPTIONS, async (t) => {
   room.expectNoProblems();
 });
 
-// The rules of axe-core whose result depends on the size of the screen.
-const RULES_OF_LAYOUT = ['target-size', 'scrollable-region-focusable', 'link-name', 'button-name'];
-
 // What must be visible without scrolling.
 const IN_SIGHT = {
   overview: ['.button-primary', '.figure', '.work-list > li'],
@@ -352,10 +347,7 @@ const IN_SIGHT = {
   audit: ['tbody tr'],
 };
 
-// axe-core checks every page at two sizes.
-test('each page shows its name, its main action and its first rows at once', {
-  timeout: 1.5 * OPTIONS.timeout,
-}, async (t) => {
+test('each page shows its name, its main action and its first rows at once', OPTIONS, async (t) => {
   const room = await openGala(t);
   const otto = await room.visit('Otto', 'operator', pathOf(room));
   const { page } = otto;
@@ -376,19 +368,13 @@ test('each page shows its name, its main action and its first rows at once', {
         });
         if (bottom > size.height) faults.push(`${key} at ${size.width}: ${selector} is low`);
       }
-      await otto.expectToFit(key);
-      if (process.env.PICTURES) {
-        await page.screenshot({ path: `${process.env.PICTURES}/${key}-${size.width}.png` });
-      }
-      const found = await faultsOn(page, size === PHONE ? RULES_OF_LAYOUT : null);
-      faults.push(...found.map((fault) => `${key} at ${size.width}: ${fault}`));
     }
   }
   assert.deepEqual(faults, []);
 
   await expectCount(sidebar(otto), 0);
   await press(page, 'Menu');
-  assert.deepEqual(await faultsOn(page), []);
+  await otto.inspect('the menu on a phone', { hasOneSize: true });
   await link(page, 'People').click();
   await expectText(heading(otto), 'People');
   await expectCount(sidebar(otto), 0);

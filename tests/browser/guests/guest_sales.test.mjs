@@ -8,7 +8,6 @@ import '../harness/texts.mjs';
 import { decimalsOf, formatMoney } from '../../../frontend/static/format/locale.js';
 import { readAuction } from '../../../frontend/static/state/auction.js';
 import { inOrder } from '../../../frontend/static/state/list_order.js';
-import { faultsOn } from '../harness/axe.mjs';
 import { eventually, expectAttribute, expectCount, expectText } from '../harness/expect.mjs';
 import { leanAuction, replayed, scenarios, streamEvent } from '../harness/scenarios.mjs';
 import { Account } from '../houses/account.mjs';
@@ -47,11 +46,6 @@ async function joinAsGuest(dashboard) {
   return `#${number}`;
 }
 
-async function expectUsable(dashboard, view) {
-  await dashboard.expectToFit(view);
-  assert.deepEqual(await faultsOn(dashboard.page), [], view);
-}
-
 scenario('a guest follows a sale from its preview, with its own numbers, terms and limit',
   async (dashboard) => {
     const { page } = dashboard;
@@ -69,7 +63,6 @@ scenario('a guest follows a sale from its preview, with its own numbers, terms a
     await expectText(title, 'Spring fair');
     await expectText(page.locator('.card-number'), 'Lot 2\nLot 10\nLot 12\nLot 12A');
     await expectText(state, 'Preview: bidding has not opened yet.');
-    await expectUsable(dashboard, 'preview');
 
     // A sale's link loads nothing of the others.
     const asked = [];
@@ -82,7 +75,7 @@ scenario('a guest follows a sale from its preview, with its own numbers, terms a
     await post(`sales/${spring}/open`);
     await dashboard.typeBid('100');
     await expectText(dashboard.dialog.locator('p'), 'Pay <b>tonight</b>.');
-    await expectUsable(dashboard, 'terms');
+    await dashboard.inspect('terms');
     await dashboard.dialog.getByRole('button', { name: 'Cancel' }).click();
     await expectText(dashboard.bidStatus, 'To bid in this sale, you must accept its terms.');
     await dashboard.typeBid('100');
@@ -101,7 +94,7 @@ scenario('a guest follows a sale from its preview, with its own numbers, terms a
 
     await page.getByText('Other sales').click();
     await expectText(page.locator('.other-sales a'), 'Lots without a sale');
-    await expectUsable(dashboard, 'other sales');
+    await dashboard.inspect('other sales');
     await page.getByRole('link', { name: 'Lots without a sale' }).click();
     await expectText(page.locator('.card-name'), 'Loose');
     await dashboard.go(`#/sales/${rehearsal}`);
@@ -228,7 +221,7 @@ scenario('a lot shows each correction, and its bidder gets a notice', async (das
     `Awarded to Ann ${guest} for $50.00 (Bid on paper)`, 'Result voided (Not paid)'];
   await expectText(page.locator('.corrections li > :first-child'), words.join('\n'));
   await expectText(page.locator('.corrections'), /by Olga #\d+\s+Title before: Tea pott/);
-  await expectUsable(dashboard, 'corrections');
+  await dashboard.inspect('corrections');
 
   const proof = await dashboard.download(page.getByRole('link', { name: 'Download the proof' }));
   await page.getByRole('link', { name: 'All events' }).click();

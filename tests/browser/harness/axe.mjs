@@ -15,6 +15,8 @@ export async function faultsOn(page, only = null) {
     document.adoptedStyleSheets.push(still);
     const result = await window.axe.run(document, {
       runOnly: rules ?? ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
+      preload: false, // no rule that can have a serious finding here needs the media
+      rules: { region: { enabled: false } }, // it is slow, and its findings are never serious
       resultTypes: ['violations'], // collects no details of elements without one
     });
     document.adoptedStyleSheets = document.adoptedStyleSheets.filter((one) => one !== still);

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { eventually, expectEqual, expectText, WITHIN_MS } from './expect.mjs';
+import { faultsOfScreen, INSPECTS_FLOWS } from './inspection.mjs';
 import { useStrictHandling } from './strict_handling.mjs';
 
 // Playwright loads faster with require() than with import.
@@ -393,6 +394,12 @@ export class DashboardPage {
   async close() {
     await this.sale.getByRole('button', { name: 'Close the lot' }).click();
     await this.dialog.getByRole('button', { name: 'Close the lot' }).click();
+  }
+
+  // For a state that only a test's steps reach; all others are in the catalogue of screens. It checks
+  // the layout and accessibility only in the campaigns. options: see faultsOfScreen().
+  async inspect(name, options = {}) {
+    if (INSPECTS_FLOWS) assert.deepEqual(await faultsOfScreen(this.page, name, options), []);
   }
 
   // Fails if the user would have to scroll sideways.

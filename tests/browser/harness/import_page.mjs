@@ -1,8 +1,5 @@
 // Uses the form of an import.
 
-import assert from 'node:assert/strict';
-
-import { faultsOn } from './axe.mjs';
 import { expectText } from './expect.mjs';
 
 // Opens the import at this address as an operator.
@@ -25,13 +22,6 @@ export async function openImport(dashboard, operator, hash) {
     async press(name, status) {
       await form.getByRole('button', { name, exact: true }).click();
       await expectText(dashboard.statusOf(form), status);
-    },
-    async expectUsable() {
-      assert.deepEqual(await faultsOn(page), []);
-      const size = page.viewportSize();
-      await page.setViewportSize({ width: 390, height: 664 });
-      await dashboard.expectToFit();
-      await page.setViewportSize(size);
     },
   };
 }

@@ -1,17 +1,11 @@
-// A house with a gala, and the pages of its people in one language. With PICTURES=folder, each
-// inspected screen is saved there.
+// A house with a gala, and the pages of its people in one language.
 
-import assert from 'node:assert/strict';
-
-import { faultsOn } from '../harness/axe.mjs';
 import { DashboardPage } from '../harness/dashboard_page.mjs';
 import { expectCount, expectText } from '../harness/expect.mjs';
-import { layoutFaultsOn } from '../harness/layout.mjs';
+import { LAPTOP } from '../harness/inspection.mjs';
 import { textsOf } from '../harness/texts.mjs';
 import { GavelProcess } from '../servers/gavel_process.mjs';
 import { Account } from './account.mjs';
-
-const SIZES = { phone: { width: 390, height: 760 }, laptop: { width: 1366, height: 768 } };
 
 export class GalaRoom {
   #browser;
@@ -19,11 +13,13 @@ export class GalaRoom {
   #pages = [];
   texts = {};
 
-  static async open(t, browser, locale, environment = {}, { movableClock = false } = {}) {
+  static async open(t, browser, locale, environment = {}, {
+    movableClock = false, texts = textsOf(locale.slice(0, 2)),
+  } = {}) {
     const room = new GalaRoom();
     room.#browser = browser;
     room.#locale = locale;
-    room.texts = textsOf(locale.slice(0, 2));
+    room.texts = texts;
     room.server = await GavelProcess.launch({
       environment: { ACCESS: 'accounts', RATE_LIMIT_BURST: '1000', ...environment }, movableClock,
     });
@@ -62,10 +58,20 @@ export class GalaRoom {
   // role: null for a visitor without an account.
   async visit(name, role, hash, limit = null) {
     const [{ link, number }] = role === null ? [{}] : await this.operator.makeCards(1, limit, role);
+    return this.#open(hash, { link, name, number });
+  }
+
+  // Opens a page for an account that exists.
+  async visitAs({ number }, hash) {
+    const { link } = await this.operator.request('POST', '/api/links', { account: number });
+    return this.#open(hash, { link, number });
+  }
+
+  async #open(hash, { link, name, number }) {
     // The card page returns to the default of PUBLIC_URL.
     const url = this.server.dashboardUrl.replace('127.0.0.1', 'localhost');
     const dashboard = await DashboardPage.open(this.#browser, url + hash, {
-      contextOptions: { viewport: SIZES.laptop, reducedMotion: 'reduce', locale: this.#locale },
+      contextOptions: { viewport: LAPTOP, reducedMotion: 'reduce', locale: this.#locale },
       beforeLoad: async (page) => {
         await page.addInitScript(() => { window.print = () => {}; });
         if (link) await page.request.post(`${url}api/sign_in`, { data: { link, name } });
@@ -92,21 +98,6 @@ export class GalaRoom {
       // The part has these texts in this order.
       shows: (selector, ...words) => expectText(part(selector), new RegExp(
         words.map((one) => one.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')).join('.*'), 's')),
-      inspect: (screen) => this.#inspect(dashboard, screen),
     });
-  }
-
-  async #inspect({ page, dialog }, screen) {
-    for (const [device, size] of Object.entries(SIZES)) {
-      await page.setViewportSize(size);
-      if (process.env.PICTURES) {
-        await page.screenshot({
-          path: `${process.env.PICTURES}/${screen}-${device}-${this.#locale.slice(0, 2)}.png`,
-          fullPage: await dialog.count() === 0,
-        });
-      }
-      assert.deepEqual(await layoutFaultsOn(page), [], `${screen} on a ${device}`);
-    }
-    assert.deepEqual(await faultsOn(page), [], screen);
   }
 }

@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { faultsOn } from '../harness/axe.mjs';
 import { DashboardPage, launchBrowser } from '../harness/dashboard_page.mjs';
 import { eventually, expectText, SLOWNESS } from '../harness/expect.mjs';
+import { faultsOfScreen, INSPECTS_FLOWS } from '../harness/inspection.mjs';
 import { Account } from '../houses/account.mjs';
 import { startFakeStripe } from '../servers/fake_stripe.mjs';
 import { checkFaults } from '../servers/faults.mjs';
@@ -45,11 +45,8 @@ class Organiser {
   }
 }
 
-// With SETUP_PICTURES=folder, it leaves a picture of each step there.
 async function check(page, name) {
-  assert.deepEqual(await faultsOn(page), [], name);
-  const folder = process.env.SETUP_PICTURES;
-  if (folder) await page.screenshot({ path: join(folder, `${name}.png`), fullPage: true });
+  if (INSPECTS_FLOWS) assert.deepEqual(await faultsOfScreen(page, name), []);
 }
 
 const partOf = (page) => page.locator('.setup-part:visible');

@@ -6,8 +6,8 @@ import { once } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
 import { test } from 'node:test';
 
-import { countPages } from '../harness/event_room.mjs';
 import { eventually, expectCount, expectText, SLOWNESS } from '../harness/expect.mjs';
+import { countPages } from '../harness/inspection.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { GalaRoom } from '../houses/gala_room.mjs';
 import { startFakeStripe } from '../servers/fake_stripe.mjs';

@@ -4,7 +4,6 @@
 import assert from 'node:assert/strict';
 
 import { schemas } from '../harness/api_document.mjs';
-import { faultsOn } from '../harness/axe.mjs';
 import { eventually, expectAttribute, expectCount, expectText } from '../harness/expect.mjs';
 import { noteFigure } from '../harness/figures.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
@@ -80,7 +79,7 @@ scenario('the page shows the state of the gateway and its services', async (dash
     }
     const manual = await read('manual/troubleshooting.html');
     assert.deepEqual(codes.filter((code) => !manual.includes(`<code>${code}</code>`)), []);
-    assert.deepEqual(await faultsOn(page), []);
+    await dashboard.inspect('health problems');
   }, answered({ cluster }));
 }
 

@@ -1,9 +1,9 @@
-// The staff's pages after a restore without the wait, in German. lost_server.test.mjs has the wait.
+// The pages after a restore, with and without the wait. lost_server.test.mjs has a whole recovery.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { expectCount } from '../harness/expect.mjs';
+import { expectCount, expectText } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { Account } from '../houses/account.mjs';
 import { GalaRoom } from '../houses/gala_room.mjs';
@@ -11,17 +11,48 @@ import { GavelProcess } from '../servers/gavel_process.mjs';
 
 const { browser } = scenarios({ launch: () => ({ dispose() {} }) });
 
+// Replaces the room's server by one that is restored from its backup.
+async function restore(room, restoreOptions = []) {
+  const lost = room.server;
+  const backup = `${lost.dataDirectory}/saved`;
+  lost.command('backup', backup);
+  room.server = await GavelProcess.launch(
+    { environment: { ACCESS: 'accounts' }, backup, restoreOptions });
+  await lost.dispose();
+  room.operator = await Account.join(room.server, room.server.makeSignInLink(), 'Olga');
+}
+
+test('a guest’s lot waits until the restore is confirmed, and then gets more time', async (t) => {
+  const room = await GalaRoom.open(t, browser(), 'en-GB');
+  const lamp = await room.operator.createAuction(
+    { sale_id: room.sale.id, name: 'Lamp', starting_bid: 10, increments: 10 });
+  await room.api('POST', 'open', {});
+  await restore(room, ['--wait']);
+  const phone = await room.visit('Eve', 'bidder', `#/auctions/${lamp.id}`);
+  await phone.shows('.restore-banner', 'restore the auction from a backup');
+  await phone.shows('.sale', 'Paused', 'wait until the organisers reopen');
+
+  const otto = await room.visit('Otto', 'operator', '#/operators/restore');
+  await otto.shows('.restore', '1 lot is waiting');
+  await otto.fill({ extend_minutes: '45' });
+  await otto.page.getByLabel('All of the desk’s payments are entered').check();
+  await otto.press('Confirm the restore');
+  await otto.shows('dialog', '1 lot gets 45 more minutes');
+  await otto.confirm('Confirm the restore');
+  await otto.shows('.restore', 'The restore is confirmed');
+  await expectCount(phone.part('.restore-banner'), 0);
+  await phone.bidButtons.first().click();
+  await expectText(phone.bidStatus, /You lead/);
+  assert.deepEqual(room.problems, []);
+});
+
 test('the checkout offers the page before it issues a document', async (t) => {
   const room = await GalaRoom.open(t, browser(), 'de-DE');
-  const { texts, server: lost } = room;
+  const { texts } = room;
   const ann = await room.seat('Ann', '101');
   await room.api('POST', 'open', {});
   await room.api('POST', `invoices/${ann.number}/lines`, { kind: 'donation', amount: 50 });
-  const backup = `${lost.dataDirectory}/saved`;
-  lost.command('backup', backup);
-  room.server = await GavelProcess.launch({ environment: { ACCESS: 'accounts' }, backup });
-  await lost.dispose();
-  room.operator = await Account.join(room.server, room.server.makeSignInLink(), 'Olga');
+  await restore(room);
   const invoice = async () => (await room.api('GET', `invoices/${ann.number}`)).invoice;
   const bill = `#/operators/sales/${room.sale.id}/checkout?party=${ann.number}`;
   const otto = await room.visit('Otto', 'operator', bill);

@@ -29,7 +29,7 @@ scenario('an ordinary operator sees no form, and the command that helps',
   await dashboard.go('#/operators/setup/backup');
   await eventually(async () => assert.ok(
     await page.getByRole('button', { name: 'Download a backup' }).isDisabled()));
-  assert.deepEqual(await faultsOn(page), []);
+  await dashboard.inspect('setup without the right');
 });
 
 scenario('a setting from the environment is locked, and a slip is named at its field',
@@ -53,7 +53,8 @@ scenario('each link to the manual and within it has its page and section',
   await expectText(page.locator('.help-link:visible'), 'Help');
   const base = new URL('manual/', gavel.dashboardUrl);
   const pages = (await readdir(new URL('../../../docs', import.meta.url)))
-    .filter((name) => name.endsWith('.md')).map((name) => name.replace(/md$/, 'html'));
+    .filter((name) => name.endsWith('.md') && name !== 'README.md') // that is the folder's index
+    .map((name) => name.replace(/md$/, 'html'));
   const waiting = new Set([
     ...await page.locator('a[href^="manual/"]').evaluateAll(
       (links) => links.map(({ href }) => href)),

@@ -1,11 +1,9 @@
 // The four screens in both languages, the phone's guards, and live lots in the staff's forms.
-// LIVE_PICTURES names a folder for a picture of each screen.
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 
-import { faultsOn } from '../harness/axe.mjs';
 import { eventually, expectAttribute, expectText } from '../harness/expect.mjs';
 import { openImport } from '../harness/import_page.mjs';
 import { chosenLanguages, testOnce } from '../harness/language_choice.mjs';
@@ -17,15 +15,10 @@ const PICTURE = new URL('../../../evaluation/catalogue/celadon-vase.webp', impor
 const VIDEO = 'https://video.example/spring';
 const { browser, server } = scenarios({ launch: launchHouse });
 
-async function look(dashboard, name) {
-  const folder = process.env.LIVE_PICTURES;
-  if (folder) await dashboard.page.screenshot({ path: `${folder}/${name}.png` });
-  assert.deepEqual(await faultsOn(dashboard.page), [], name);
-  await dashboard.expectToFit();
-}
+const look = (dashboard, name) => dashboard.inspect(name, { hasOneSize: true });
 
 for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
-  test(`each screen follows the block and is accessible in ${locale}`, async (t) => {
+  test(`each screen follows the block in ${locale}`, async (t) => {
     const { token } = await server().operator.request('POST', '/api/tokens', {});
     const { hash } = await (await fetch(`${server().gatewayUrl}/api/images`, {
       method: 'POST', body: await readFile(PICTURE),
@@ -46,7 +39,7 @@ for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
     const lookAtAll = async (name, part, text) => {
       for (const [screen, dashboard] of Object.entries(screens)) {
         await dashboard.expect(part, text);
-        await look(dashboard, `${screen}-${name}-${locale}`);
+        await look(dashboard, `${screen}-${name}`);
       }
     };
     await clerk.type('n ');
@@ -79,7 +72,7 @@ for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
     ]) {
       await phone.go(`#/${path}`);
       await expectText(phone.page.locator('.view:visible:not(.live-phone)'), text);
-      await look(phone, `phone-${name}-${locale}`);
+      await look(phone, `phone-${name}`);
     }
     room.expectNoProblems();
   });
@@ -148,7 +141,6 @@ for (const isLive of [true, false]) {
         await field('starting_bid').fill('20');
         await field('live').setChecked(live);
         if (live) await field('units').fill('6');
-        if (live && isLive) await look(otto, 'lot-form');
         await press('Sell this lot');
         await expectText(otto.createForm.locator('.form-end'), new RegExp(name));
       }

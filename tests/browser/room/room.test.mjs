@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 
 import { eventually, expectCount, expectText, SLOWNESS } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
+import { Account } from '../houses/account.mjs';
 import { GavelProcess } from '../servers/gavel_process.mjs';
 
 const PUBLIC_URL = 'http://auction.lan:8080';
@@ -62,6 +63,24 @@ scenario('the last minute of a lot has the whole screen, then its result', async
   await expectText(last, /Sold to Mara/);
   await expectCount(screen(dashboard).locator('.screen-last:visible'), 0, 15_000 * SLOWNESS);
 });
+
+scenario('a projector and a guest’s session outlast a crash of the server', async (dashboard, gavel) => {
+  const operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');
+  const { id } = await operator.createAuction({ name: 'Vase', starting_bid: 10, increments: 5 });
+  const [{ link }] = await operator.makeCards(1);
+  await dashboard.go(new URL(link).hash);
+  await dashboard.join('Ann');
+  await dashboard.go(`#/auctions/${id}`);
+  await expectText(dashboard.price, '$10.00');
+  const projector = await dashboard.openTab('#/screen');
+  await expectText(screen(projector), /Vase/);
+  await gavel.end('SIGKILL');
+  await gavel.start();
+  await expectText(dashboard.connection, 'Live');
+  await dashboard.bidButtons.first().click();
+  await expectText(dashboard.standing, 'You lead at $10.');
+  await expectText(screen(projector), /\$10 raised/);
+}, { launch: () => GavelProcess.launch({ environment: { ACCESS: 'accounts' } }), live: false });
 
 scenario('an operator describes the house, and every visitor sees it', async (dashboard, gavel) => {
   await signIn(dashboard, gavel);

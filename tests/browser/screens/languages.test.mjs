@@ -1,81 +1,29 @@
-// All pages with all kinds of lots: in German no English word, nothing serious for axe, and on a
-// phone no cut text. The same in a language that is added as files, and has longer texts.
+// The catalogue of screens in German: no English word, nothing serious for axe in dark colours, and
+// on a phone no cut text. The same in a language that is added as files, and has longer texts.
 
 import assert from 'node:assert/strict';
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { test } from 'node:test';
 
 import { faultsOn } from '../harness/axe.mjs';
 import { eventually, expectCount } from '../harness/expect.mjs';
+import { LAPTOP } from '../harness/inspection.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
-import { textFilesOf, textsOf } from '../harness/texts.mjs';
-import { Account } from '../houses/account.mjs';
-import { fillCatalogue } from '../houses/catalogue.mjs';
-import { FROM_SOURCES, GavelProcess } from '../servers/gavel_process.mjs';
+import { textFilesOf } from '../harness/texts.mjs';
+import { openSampleHouse } from '../houses/sample_house.mjs';
+import { FROM_SOURCES } from '../servers/gavel_process.mjs';
+import { SCREENS, Viewer } from './catalogue.mjs';
 
-const SHORT_LOT = {
-  soft_close: { window_seconds: 120, extension_seconds: 120, max_times: 3 },
-  buy_now_price: 90, buy_now_policy: 'until_first_bid', duration_seconds: 100,
-};
-
-let operator;
-let ann;
-let lots; // with all kinds of rules and ends
-
-const { scenario } = scenarios({ launch: () => launchWithLots() });
-
-async function launchWithLots(environment = {}) {
-  const gavel = await GavelProcess.launch({
-    environment: { ACCESS: 'accounts', ...environment }, movableClock: true,
-  });
-  operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');
-  const { token } = await operator.request('POST', '/api/tokens', {});
-  lots = await makeLots();
-  await gavel.advanceClock(SHORT_LOT.soft_close.extension_seconds); // ends the short lot
-  await fillCatalogue(gavel.gatewayUrl, { count: 12, language: 'de', token });
-  return gavel;
-}
-
-async function makeLots() {
-  ann = await operator.invite('Ann', 1_000);
-  const now = Math.floor(Date.now() / 1_000);
-  const kinds = [
-    { proxy: true, increments: 1, reserve: 500, duration_seconds: 3_000, retractions: true,
-      buy_now_price: 900, buy_now_policy: 'always',
-      soft_close: { window_seconds: 120, extension_seconds: 120 } },
-    SHORT_LOT,
-    { format: 'sealed_first_price' }, { format: 'vickrey' },
-    { opens_at: now + 86_400, duration_seconds: 86_400 },
-    { format: 'dutch', starting_bid: 90, dutch: { floor: 10, step: 1, interval_seconds: 3_600 } },
-    {}, {},
-  ];
-  const ids = [];
-  for (const [i, rules] of kinds.entries()) {
-    const { id } = await operator.createAuction({ name: `№ ${i}`, starting_bid: 5, ...rules });
-    if (rules.opens_at === undefined && rules.format !== 'dutch') await ann.placeBid(id, 10 + i);
-    ids.push(id);
-  }
-  await operator.request('POST', `/api/auctions/${ids.at(-1)}/close`, {});
-  await operator.request('POST', `/api/auctions/${ids.at(-2)}/cancel`, {});
-  return ids;
-}
-
-// Yields these places, the pages of all lots, and last that of a lot which is about to end. That lot
-// is open only during its visit, so that it cannot end during another one.
-async function* withLots(places) {
-  yield* [...places, ...lots.map((id) => `auctions/${id}`)];
-  const { id } = await operator.createAuction({ name: '№ 8', starting_bid: 5, ...SHORT_LOT });
-  await ann.placeBid(id, 10);
-  yield `auctions/${id}`;
-  await operator.request('POST', `/api/auctions/${id}/close`, {});
-}
+const PHONE = { width: 390, height: 844 };
+const { browser } = scenarios({ launch: () => ({ dispose() {} }) });
 
 // ---- Words -----------------------------------------------------------------------
 
 const ICU_SYNTAX = /(\{\w+\}|\{\w+, \w+,|(?:=\d|one|other) \{)/g;
-// Names of people, products and currencies, and the placeholders of a payment link.
-const NOT_TRANSLATED = /\b(Ida|Olga|Ann|Gavel|USD|zzz|UTC)\b|\{\w+\}/g;
+// Names of products and currencies, and the placeholders of a payment link.
+const NOT_TRANSLATED = /\b(Gavel|USD|EUR|zzz|UTC)\b|\{\w+\}/g;
 const wordsIn = (text) => text.toLowerCase().match(/\p{L}{2,}/gu) ?? [];
 
 // The words of all branches of the messages, without the names of arguments.
@@ -102,18 +50,16 @@ function textsOnPage() {
   return found.filter((text) => text.trim() !== '');
 }
 
-// Returns a function that waits until all requests but the event stream are answered, and the page
-// no longer says that it is loading. An answer may lead to the next request.
-function untilAnswered(dashboard, loading = textsOf('de').shell.loading) {
-  const { page } = dashboard;
-  return async () => {
-    let quiet = 0;
-    await eventually(async () => {
-      const isLoading = (await page.locator('body').innerText()).includes(loading);
-      quiet = dashboard.unanswered.length === 0 && !isLoading ? quiet + 1 : 0;
-      assert.ok(quiet > 3, [page.url(), ...dashboard.unanswered].join(' '));
-    });
-  };
+// Returns a line for each text on the page that has a wrong word.
+async function wrongWordsOn(page, { ownTexts }, isWrong) {
+  const written = await page.evaluate(textsOnPage);
+  assert.ok(written.length > 1, written.join());
+  const longestFirst = [...ownTexts].sort((a, b) => b.length - a.length);
+  return written.flatMap((text) => {
+    const rest = longestFirst.reduce((left, own) => left.replaceAll(own, ''), text);
+    const wrong = wordsIn(rest.replace(NOT_TRANSLATED, '')).filter(isWrong);
+    return wrong.length > 0 ? [`${wrong.join(' ')} in “${text.trim()}”`] : [];
+  });
 }
 
 // ---- Pages -----------------------------------------------------------------------
@@ -131,59 +77,6 @@ const TRANSACTIONS = { transactions: [
   { id: '2', kind: 'create', auction_id: null, name: '№ 2', state: 'ABORT', votes: { a: 'abort' },
     acknowledged: [], reason: 'there was nothing to change', refused_by: 'a', started: 1 },
 ] };
-
-const PAGES = ['auctions', 'auctions?q=zzz', 'mine', 'mine/bids', 'sell', 'history', 'verify',
-  'account', 'operators', 'operators/people', 'operators/cards', 'operators/poster',
-  'operators/audit', 'operators/house', 'operators/mails', 'operators/status', 'operators/desk',
-  'operators/sales/new', 'operators/checkout', 'operators/setup/address', 'operators/setup/mail',
-  'operators/setup/cards', 'operators/setup/backup', 'operators/reprint', 'hello', 'in'];
-
-for (const [device, viewport, colorScheme] of [
-  ['phone', { width: 390, height: 844 }, 'light'],
-  ['desktop', { width: 1440, height: 900 }, 'dark'],
-]) {
-  scenario(`a German page has no English word and no serious problem (${device}, ${colorScheme})`,
-    async (dashboard) => {
-      const { page } = dashboard;
-      const german = wordsOf('de');
-      const english = [...wordsOf('en')].filter((word) => !german.has(word));
-      assert.ok(english.length > 300, `only ${english.length} words are English`);
-      const problems = [];
-      const check = async (place, withAxe = true) => {
-        const written = await page.evaluate(textsOnPage);
-        assert.ok(written.length > 5, place);
-        for (const text of written) {
-          const wrong = wordsIn(text.replace(NOT_TRANSLATED, ''))
-            .filter((word) => english.includes(word));
-          if (wrong.length > 0) problems.push(`${place}: ${wrong.join(' ')} in “${text.trim()}”`);
-        }
-        const faults = withAxe ? await faultsOn(page) : [];
-        problems.push(...faults.map((fault) => `${place}: ${fault}`));
-      };
-
-      const answered = untilAnswered(dashboard);
-
-      const [{ link }] = await operator.makeCards(1, 1_000, 'operator');
-      await dashboard.go(new URL(link).hash);
-      await page.getByRole('textbox', { name: 'Ihr Name' }).fill('Ida');
-      await check('a sign-in link');
-      await page.getByRole('button', { name: 'Teilnehmen' }).click();
-      await expectCount(page.locator('#account:not([hidden])').filter({ hasText: 'Ida' }), 1);
-      for await (const place of withLots(PAGES)) {
-        await dashboard.go(`#/${place}`);
-        await answered();
-        await check(place, PAGES.includes(place) || place === `auctions/${lots[0]}`);
-      }
-      assert.deepEqual(problems, []);
-    }, {
-      live: false, viewport, media: { colorScheme, reducedMotion: 'reduce' }, timeout: 180_000,
-      contextOptions: { locale: 'de-DE' },
-      beforeLoad: async (page) => {
-        await page.route('**/api/cluster', (route) => route.fulfill({ json: CLUSTER }));
-        await page.route('**/api/transactions', (route) => route.fulfill({ json: TRANSACTIONS }));
-      },
-    });
-}
 
 // ---- Phones ----------------------------------------------------------------------
 
@@ -214,28 +107,47 @@ function faultsOfLayout() {
   return faults;
 }
 
-scenario('on a phone nothing is cut or too wide, also with text of 200 %', async (dashboard) => {
-  const { page } = dashboard;
-  const answered = untilAnswered(dashboard);
-  const [{ link }] = await operator.makeCards(1, 1_000, 'operator');
-  await dashboard.go(new URL(link).hash);
-  await page.getByRole('textbox', { name: 'Ihr Name' }).fill('Ida');
-  await page.getByRole('button', { name: 'Teilnehmen' }).click();
-  await expectCount(page.locator('#account:not([hidden])').filter({ hasText: 'Ida' }), 1);
-  const problems = [];
-  for await (const place of withLots([...PAGES, 'sell/import', 'sell/bids'])) {
-    await dashboard.go(`#/${place}`);
-    await answered();
-    for (const size of ['100%', '200%']) {
-      await page.evaluate((text) => { document.documentElement.style.fontSize = text; }, size);
-      const faults = await page.evaluate(faultsOfLayout);
-      problems.push(...faults.map((fault) => `${place}, ${size}: ${fault}`));
-    }
+async function faultsOnPhone(page, textSizes) {
+  const faults = [];
+  await page.setViewportSize(PHONE);
+  for (const size of [...textSizes, '']) {
+    await page.evaluate((text) => { document.documentElement.style.fontSize = text; }, size);
+    if (size) faults.push(...(await page.evaluate(faultsOfLayout)).map((one) => `${size}: ${one}`));
   }
-  assert.deepEqual(problems, []);
-}, {
-  live: false, viewport: { width: 390, height: 844 }, media: { reducedMotion: 'reduce' },
-  contextOptions: { locale: 'de-DE' },
+  return faults;
+}
+
+// problemsOf(visitor, isForPhones) may change the size of the page.
+async function visitAll(t, viewer, problemsOf) {
+  for (const screen of SCREENS) {
+    await t.test(screen.name, async () => {
+      const visitor = await viewer.show(screen);
+      const size = visitor.page.viewportSize();
+      const problems = await problemsOf(visitor, screen.role !== 'projector');
+      await visitor.page.setViewportSize(size);
+      assert.deepEqual(problems, []);
+    });
+  }
+}
+
+test('a German page has no English word, serious problem or cut text', async (t) => {
+  const german = wordsOf('de');
+  const english = new Set([...wordsOf('en')].filter((word) => !german.has(word)));
+  assert.ok(english.size > 300, `only ${english.size} words are English`);
+  const house = await openSampleHouse(t, browser(), 'de-DE');
+  const viewer = new Viewer(house, async ({ page }) => {
+    await page.emulateMedia({ colorScheme: 'dark' });
+    await page.route('**/api/cluster', (route) => route.fulfill({ json: CLUSTER }));
+    await page.route('**/api/transactions', (route) => route.fulfill({ json: TRANSACTIONS }));
+  });
+  await visitAll(t, viewer, async ({ page }, isForPhones) => {
+    const englishWords = () => wrongWordsOn(page, house, (word) => english.has(word));
+    if (isForPhones) await page.setViewportSize(LAPTOP);
+    const problems = [...await englishWords(), ...await faultsOn(page)];
+    if (!isForPhones) return problems;
+    return [...problems, ...await faultsOnPhone(page, ['100%', '200%']), ...await englishWords()];
+  });
+  assert.deepEqual(house.problems, []);
 });
 
 // ---- An added language -----------------------------------------------------------
@@ -251,7 +163,7 @@ function inPseudoLanguage(message) {
 }
 
 // el-CY.json has one text. The others come from el.json, except one that only English has.
-async function launchWithPseudoLanguage() {
+async function openInPseudoLanguage(t) {
   const folder = await mkdtemp(join(tmpdir(), 'gavel-browser-texts-'));
   await cp(FROM_SOURCES.STATIC_DIR, folder, { recursive: true });
   const [guests, staff] = textFilesOf('en').map((sections) => JSON.parse(JSON.stringify(sections),
@@ -262,46 +174,25 @@ async function launchWithPseudoLanguage() {
     await writeFile(join(folder, `texts/${name}.json`), JSON.stringify(sections));
   }
   // The server reads the files when it starts.
-  return launchWithLots({ STATIC_DIR: folder }).finally(() => rm(folder, { recursive: true }));
+  return openSampleHouse(t, browser(), 'el-CY', { STATIC_DIR: folder }, { texts: merged(guests, staff) })
+    .finally(() => rm(folder, { recursive: true }));
 }
 
-// It is the last scenario, since it replaces `operator` and `lots`.
-scenario('a language that is added as files has no untranslated or cut text', async (dashboard) => {
-  const { page } = dashboard;
-  const answered = untilAnswered(dashboard, inPseudoLanguage(textsOf('en').shell.loading));
-  const [{ link }] = await operator.makeCards(1, 1_000, 'operator');
-  await dashboard.go(new URL(link).hash);
-  await page.getByRole('textbox', { name: inPseudoLanguage('Your name') }).fill('Ida');
-  await page.getByRole('button', { name: inPseudoLanguage('Join') }).click();
-  await expectCount(page.locator('#account:not([hidden])').filter({ hasText: 'Ida' }), 1);
-  await expectCount(page.getByRole('button', { name: 'Κυπριακά', pressed: true }), 1);
-  await eventually(async () => assert.match(
-    await page.locator('meta[name="description"]').getAttribute('content'), /^See the lots/));
-  const { auctions } = await operator.request('GET', '/api/auctions');
-  const categories = new Set(auctions.map(({ category }) => category)); // the house's own words
-  const problems = [];
-  const visit = async (place) => {
-    await dashboard.go(`#/${place}`);
-    await answered();
-    const untranslated = (await page.evaluate(textsOnPage)).filter((text) => !categories.has(text)
-      && wordsIn(text.replace(NOT_TRANSLATED, '')).some((word) => /^[a-z]{3,}$/.test(word)));
-    problems.push(...[...untranslated, ...await page.evaluate(faultsOfLayout)]
-      .map((fault) => `${place}: ${fault}`));
-  };
-  for await (const place of withLots([...PAGES, 'sell/import', 'sell/bids'])) await visit(place);
-  const { sale } = await operator.request('POST', '/api/sales', { name: '№ 1', currency: 'USD' });
-  await operator.request('POST', `/api/sales/${sale.id}/items`,
-    { name: '№ 2', price: 45, admits: true, seats: 2, available_in_preview: true });
-  await visit(`sales/${sale.id}/tickets`);
-  await page.locator('.order-view form .button-primary').click();
-  await page.locator('.ticket-card').waitFor();
-  await visit(`sales/${sale.id}/ticket`);
-  const { seats: [{ buyer }] } = await operator.request('GET', `/api/sales/${sale.id}/seats`);
-  for (const key of [`door?party=${buyer}`, 'guests', 'guest_sheet']) {
-    await visit(`operators/sales/${sale.id}/${key}`);
-  }
-  assert.deepEqual(problems, []);
-}, {
-  live: false, viewport: { width: 390, height: 844 }, media: { reducedMotion: 'reduce' },
-  contextOptions: { locale: 'el-CY' }, launch: launchWithPseudoLanguage, timeout: 120_000,
+function merged(guests, staff) {
+  return Object.fromEntries(Object.keys({ ...guests, ...staff })
+    .map((section) => [section, { ...guests[section], ...staff[section] }]));
+}
+
+test('a language that is added as files has no untranslated or cut text', async (t) => {
+  const house = await openInPseudoLanguage(t);
+  const viewer = new Viewer(house, async ({ page }) => {
+    await expectCount(page.getByRole('button', { name: 'Κυπριακά', pressed: true }), 1);
+    await eventually(async () => assert.match(
+      await page.locator('meta[name="description"]').getAttribute('content'), /^See the lots/));
+  });
+  await visitAll(t, viewer, async ({ page }, isForPhones) => [
+    ...isForPhones ? await faultsOnPhone(page, ['100%']) : [],
+    ...await wrongWordsOn(page, house, (word) => /^[a-z]{3,}$/.test(word)),
+  ]);
+  assert.deepEqual(house.problems, []);
 });

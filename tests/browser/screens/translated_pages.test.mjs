@@ -1,5 +1,5 @@
 // What a guest sees in the languages in which the staff's pages are English. With
-// PAGE_PICTURES=folder the test leaves a picture of each page there.
+// PICTURES=folder the test leaves a picture of each page there.
 
 import assert from 'node:assert/strict';
 
@@ -11,7 +11,7 @@ import { textsOf } from '../harness/texts.mjs';
 import { Account } from '../houses/account.mjs';
 import { GavelProcess } from '../servers/gavel_process.mjs';
 
-const PICTURES = process.env.PAGE_PICTURES;
+const PICTURES = process.env.PICTURES;
 const PHONE = { width: 360, height: 740 };
 // By the browser's locale: the line of the buyer's premium on the invoice.
 const PREMIUM_LINES = {

@@ -6,7 +6,6 @@ import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { IMPORT_FILE_BYTES, IMPORT_LINES } from '../../../frontend/static/limits.js';
-import { faultsOn } from '../harness/axe.mjs';
 import { expectCount, expectText } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { hugeWorkbook, workbookOf } from './sheets.mjs';
@@ -42,7 +41,7 @@ scenario('lots from a spreadsheet have a preview and a result for each line',
     await expectText(lines(dashboard).nth(2),
       /“much”: Write the amount in digits.*third\.webp is not among the chosen files\.$/s);
     await expectText(dashboard.importForm.locator('.note'), 'Not used: Shelf.');
-    assert.deepEqual(await faultsOn(dashboard.page), []);
+    await dashboard.inspect('a preview with problems');
     await press(dashboard, 'Sell 3 lots', '3 of 4 lots are for sale.');
     await expectText(lines(dashboard).nth(0), /See the lot$/);
     const made = async () => (await gavel.auctions()).filter(({ name }) => name.endsWith(' vase'));

@@ -33,7 +33,7 @@ const lots = async () => (
   (await operator.request('GET', `/api/auctions?sale_id=${sale.id}`)).auctions);
 
 scenario('guests keep the paddles of their list, and can swap them', async (dashboard) => {
-  const { form, choose, press, expectSummary, expectUsable } = await openImport(
+  const { form, choose, press, expectSummary } = await openImport(
     dashboard, operator, '#/operators/guests');
   // Their accounts get the numbers 3, 4 and 5.
   await choose('Paddle,Name,Surname,Email,Limit,Diet\n4,Ida,Voss,voss@example.org,500,vegan\n'
@@ -41,7 +41,7 @@ scenario('guests keep the paddles of their list, and can swap them', async (dash
   await expectSummary('New: 3', 'Paddles: 4 Ida Voss, 1 Jon Voss, 3 Liv Berg',
     'New e-mail addresses: 1', 'Limit: $500.00, $300.00', 'Left out: line 5',
     'Columns not used: Diet');
-  await expectUsable();
+  await dashboard.inspect('imported guests');
   await press('Save 3 guests', '3 of 3 guests are saved.');
   assert.deepEqual(await paddles(), ['4 Ida Voss', '1 Jon Voss', '3 Liv Berg']);
   await expectCount(dashboard.page.locator('.guest-card'), 3);
@@ -84,7 +84,7 @@ scenario('a workbook gives the lots that it shows, and a broken one none', async
 });
 
 scenario('bid sheets give the right guests the right invoices', async (dashboard) => {
-  const { form, choose, press, expectSummary, expectUsable } = await openImport(
+  const { form, choose, press, expectSummary } = await openImport(
     dashboard, operator, `#/operators/results?sale=${sale.id}`);
   await choose('Lot,Lot Ext,Paddle,Name,Bid\n1,,1,Liv Berg,45\n1,,4,Ida Voss,90\n2,,3,,30\n'
     + '2,A,4,"Voss, Ida",15\n3,,3,Liv Berg,25\n4,,,,Passed');
@@ -94,7 +94,7 @@ scenario('bid sheets give the right guests the right invoices', async (dashboard
     'In all: $135.00', 'Ida Voss (Paddle 4): 1. Harp ($90.00), 2A. Kite ($15.00)',
     'Jon Voss (Paddle 3): 2. Stool ($30.00)', 'Not saved because of a problem: line 6',
     'Left out: lines 2, 7');
-  await expectUsable();
+  await dashboard.inspect('imported results');
   await press('Award 3 lots', '3 of 4 lots are sold as in the file.');
   await choose('Lot,Paddle,Name,Bid\n2,3,,30\n3,1,Liv Berg,25');
   await press('Award 1 lot', '2 of 2 lots are sold as in the file.');

@@ -43,7 +43,7 @@ scenario('a second import updates the sale, and corrects a lot with bids only wi
       + '3,Rug,60,\n4,Mug,3,';
     const rehearsal = await createSale('Trial', { rehearsal: true });
     spring = await createSale('Spring');
-    const { form, choose, press, expectResults, expectUsable } = await importAt(
+    const { form, choose, press, expectResults } = await importAt(
       dashboard, `#/sell/import?sale=${rehearsal.id}`);
     await choose(first);
     await press('Sell 4 lots', '4 of 4 lots are for sale.');
@@ -61,7 +61,7 @@ scenario('a second import updates the sale, and corrects a lot with bids only wi
     await expectResults('Changed', 'Starting bid: £400.00 → £40.00', 'Changed',
       'Title: “Ketle” → “Kettle”', 'Unchanged', 'Ready', 'Lot “3”: Line 4 has the same.',
       'Not in the file');
-    await expectUsable();
+    await dashboard.inspect('changed lots');
     await press('Sell 1 lot · Update 1 lot', '4 of 5 lots are for sale. 1 differs from the file.');
     assert.equal((await lotsOf(spring))[1].name, 'Ketle');
     await form.getByLabel('Correct 1 lot with bids').check();
@@ -212,7 +212,7 @@ scenario('the server accepts each line that is ready', async (dashboard) => {
 });
 
 scenario('a guest list makes cards, and a second one updates the guests', async (dashboard) => {
-  const { form, choose, press, expectResults, expectUsable } = await importAt(
+  const { form, choose, press, expectResults } = await importAt(
     dashboard, '#/operators/guests');
   await choose('FIRST,LAST,EMAIL,CELL,BIDNO\nBea,Holm,bea@example.org,555 0100,501\n'
     + 'Cy,Ott,,,502\nDi,Roe,di at home,,503\nBea,Holm,BEA@example.org,,504');
@@ -222,7 +222,7 @@ scenario('a guest list makes cards, and a second one updates the guests', async 
   await expectText(form.locator('.note'), /^Not used: CELL\./);
   await press('Save 2 guests', '2 of 4 guests are saved.');
   await expectText(dashboard.page.locator('.print-panel:visible'), /Bea Holm.*Cy Ott/s);
-  await expectUsable();
+  await dashboard.inspect('slips of imported guests');
 
   await choose('Name;E-Mail;Limit\nBea Berg;bea@example.org;250\nCy Ott;cy@example.org;\nAnn;;600');
   await expectResults('Changed', 'Name: Bea Holm → Bea Berg', 'Limit: £200.00 → £250.00', 'Changed',
@@ -238,11 +238,11 @@ scenario('a guest list makes cards, and a second one updates the guests', async 
 scenario('bid sheets award lots, those with a warning only with consent', async (dashboard) => {
   await operator.request('PATCH', `/api/sales/${spring.id}/guests`,
     { guests: [{ account: ann.number, paddle: '7' }] });
-  const { form, choose, press, expectUsable } = await importAt(
+  const { form, choose, press } = await importAt(
     dashboard, `#/operators/results?sale=${spring.id}`);
   await choose('Lot,Winner,Winning bid\n1,Bea Berg,£55\n2,7,18\n3,,\n4,Nobody,5\n9,Ann,5');
   await expectText(form.locator('[data-outcome="refused"]'), /^Winner “Nobody”: .*\nLot “9”: /);
-  await expectUsable();
+  await dashboard.inspect('refused results');
   await press('Award 1 lot', '1 of 4 lots are sold as in the file.');
   await form.getByLabel('Also award the lot with a warning').check();
   await press('Award 1 lot', '2 of 4 lots are sold as in the file.');
@@ -256,12 +256,12 @@ scenario('bid sheets award lots, those with a warning only with consent', async 
 
 scenario('lots without a starting bid take that of the form', async (dashboard) => {
   const sale = await createSale('Crafts');
-  const { form, choose, press, expectResults, expectUsable } = await importAt(
+  const { form, choose, press, expectResults } = await importAt(
     dashboard, `#/sell/import?sale=${sale.id}`);
   await choose('Title\tDescription\nMill\tOak\nQuilt\t');
   await expectText(form.locator('[data-outcome="refused"]'), /^This lot has no starting bid\./);
   await form.getByLabel('Starting bid of lots that have none').fill('15');
-  await expectUsable();
+  await dashboard.inspect('lots without a starting bid');
   await press('Sell 1 lot', '1 of 2 lots are for sale.');
   await form.getByLabel('Also sell the lot with a warning').check();
   await press('Sell 1 lot', '2 of 2 lots are for sale.');

@@ -5,16 +5,12 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
-import { faultsOn } from '../harness/axe.mjs';
 import { eventually, expectCount, expectText, expectValue } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { Account } from '../houses/account.mjs';
-import { GavelProcess } from '../servers/gavel_process.mjs';
+import { EXECUTABLE, GavelProcess } from '../servers/gavel_process.mjs';
 
-const EXECUTABLE = process.env.GAVEL_BIN
-  ?? fileURLToPath(new URL('../../../build/release/gavel', import.meta.url));
 const CATALOGUE = 'Lot,Title,Starting bid,Reserve\n1,Hamper,20,\n2,Qiult,40,\n2A,Lamp,10,100\n';
 const MONTH_SECONDS = 30 * 86_400;
 // After an edit the server refuses bids on the lot for this long.
@@ -75,15 +71,6 @@ async function chooseAndConfirm(dashboard, name) {
   await finish(dashboard, name);
 }
 
-async function expectUsable(dashboard, what) {
-  const { page } = dashboard;
-  assert.deepEqual(await faultsOn(page), [], what);
-  const size = page.viewportSize();
-  await page.setViewportSize({ width: 390, height: 664 });
-  await dashboard.expectToFit(what);
-  await page.setViewportSize(size);
-}
-
 async function importCatalogue(dashboard) {
   await expectText(facts(dashboard), /^Not open yet/);
   await dashboard.openPage('Lots');
@@ -113,7 +100,6 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   await press(page, 'Make a new code');
   const sheet = page.locator('.recovery-sheet');
   await expectText(sheet, /^Hill School.*as operator #\d+\. It works once, until \w.*locked away/s);
-  await expectUsable(dashboard, 'recovery');
   const { hash } = new URL(await sheet.locator('.guest-card-link').innerText());
   await page.context().clearCookies();
   await page.reload();
@@ -128,7 +114,6 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   await follow(dashboard, 'Create the sale');
   await field(page, 'Name of the sale').fill('Trial');
   await field(page, 'A rehearsal').check();
-  await expectUsable(dashboard, 'form');
   await press(page, 'Create the sale');
   await importCatalogue(dashboard);
   const [trial] = await sales();
@@ -178,7 +163,6 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   await expectText(next, /^Add the guests/);
   await press(page, 'Skip');
   await expectText(next, /^Rehearse with a copy/);
-  await expectUsable(dashboard, 'first page');
 
   // A copy that was interrupted continues.
   await follow(dashboard, 'Rehearse with a copy');
@@ -241,7 +225,6 @@ scenario('a sale opens, pauses and moves as a whole, and many lots change at onc
     await dialog.getByRole('textbox', { name: 'Category' }).fill('Gifts');
     await finish(dashboard, 'Change');
     await expectCount(rows(dashboard).filter({ hasText: 'Gifts' }), 3);
-    await expectUsable(dashboard, 'sale');
 
     await dashboard.openPage('Print');
     await follow(dashboard, 'Labels');
@@ -287,7 +270,6 @@ scenario('the desk enters exact bids and paper sheets by keyboard, and can undo 
     await type(2, 'ann', 500);
     await agree(/^£500\.00 for Ann #\d+\?/);
     await expectText(status, /leads at £500\.00/);
-    await expectUsable(dashboard, 'desk');
     for (let i = 0; i < 4; i += 1) await page.keyboard.press('Tab');
     await page.keyboard.press('Enter');
     await expectText(status, 'Lot 2: The bid is void.');
@@ -322,7 +304,6 @@ scenario('operators correct bids, texts and results on the lot’s page', async 
   await signIn(dashboard, 'operator');
   await correct(quilt, 'Amend the lot');
   await dialog.getByLabel('Title').fill('Quilt');
-  await expectUsable(dashboard, 'amend');
   await finish(dashboard, 'Save');
   await expectText(page.locator('h2:visible'), 'Quilt');
   await bob.placeBid(quilt.id, 550);

@@ -16,7 +16,7 @@ import { LateProxy } from './late_proxy.mjs';
 import { MovableClock, removeSharedMemory } from './movable_clock.mjs';
 
 const REPOSITORY = fileURLToPath(new URL('../../../', import.meta.url));
-const EXECUTABLE = process.env.GAVEL_BIN ?? join(REPOSITORY, 'build/release/gavel');
+export const EXECUTABLE = process.env.GAVEL_BIN ?? join(REPOSITORY, 'build/release/gavel');
 export const PORT_VARIABLES = [
   'GATEWAY_PORT', 'AUCTION_SERVICE_PORT', 'BIDDING_SERVICE_PORT', 'HISTORY_SERVICE_PORT',
   'NOTIFIER_SERVICE_PORT', 'ACCOUNTS_SERVICE_PORT', 'FRONTEND_PORT',

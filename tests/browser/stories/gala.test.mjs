@@ -38,11 +38,9 @@ async function prepare(room, { otto }) {
   await otto.press(texts.account.save);
   await expectCount(otto.part('[name="levels"][aria-invalid]'), 1);
   await otto.fill({ levels: '1000; 500, 100' });
-  await otto.inspect('appeal-form');
   await otto.confirm(texts.account.save);
   await otto.press(texts.orders.addFixed);
   await otto.fill({ name: 'Dinner', price: '90', stock: '4', value: '60' });
-  await otto.inspect('price-form');
   await otto.confirm(texts.account.save);
 
   await otto.shows('.item-table', 'Dinner');
@@ -62,9 +60,7 @@ async function prepare(room, { otto }) {
 
   await otto.go(`#/operators/sales/${sale.id}/items`);
   await otto.shows('.item-table', 'A new roof', 'Dinner', '0 / 5', 'Tombola');
-  await otto.inspect('sale');
   await otto.openPage(texts.overview.title);
-  await otto.inspect('overview');
   await otto.chooseMore(texts.staff.rehearse);
   await otto.confirm(texts.staff.makeCopy);
   const copy = (await room.operator.request('GET', '/api/sales')).sales.at(-1);
@@ -81,11 +77,9 @@ async function giveAndBuy(room, { ann }) {
   const { items: words } = room.texts;
   const card = (name) => ann.part('.item-card').filter({ hasText: name });
   await ann.shows('.nav', words.give);
-  await ann.inspect('list');
   await ann.follow(words.give);
   await ann.press(room.money(100, 0));
   await ann.page.getByLabel(words.showName).check();
-  await ann.inspect('gift');
   await ann.press(words.giveSum({ amount: room.money(100, 0) }));
   await ann.press(words.otherAmount);
   await ann.fill({ amount: '2500' });
@@ -106,7 +100,6 @@ async function giveAndBuy(room, { ann }) {
   await ann.press(words.buyFor({ amount: room.money(200, 0) }));
   await ann.shows('.item-cards', room.money(125, 0), words.thanksTo({ names: 'Ann' }),
     words.left({ count: 2 }));
-  await ann.inspect('give');
 }
 
 async function sellLots(room, { ann, cleo, otto }) {
@@ -116,7 +109,6 @@ async function sellLots(room, { ann, cleo, otto }) {
   await ann.sale.getByText(room.money(50, 0), { exact: true }).click();
   await otto.shows('.screen-raised', room.money(478.3));
   await otto.shows('.screen-appeal', 'A new roof', room.money(125, 0), room.money(5000, 0));
-  await otto.inspect('projector-lots');
   await cleo.go('#/operators/live');
   await cleo.shows('.live-guide', ' N ');
   for (const keys of ['n', ' ', 's', '71\n', 'n']) {
@@ -157,7 +149,6 @@ async function raisePaddles(room, { cleo, otto }) {
   await otto.shows('.screen-raised', room.money(2978.3));
   await otto.shows('.screen-appeal', room.money(2125, 0), 'Ann');
   assert.doesNotMatch(await otto.part('.screen-appeal').innerText(), /Bob|Cy/);
-  await otto.inspect('projector-appeal');
   await room.api('POST', 'close', {});
 }
 
@@ -167,7 +158,6 @@ async function pay(room, { ann, cleo, stripe }) {
   await cleo.shows('.bill-balance', `${checkout.toPay} ${room.money(378.3)}`);
   await ann.go('#/mine/purchases');
   await ann.shows('.own-paper', words.byCard({ amount: room.money(378.3) }), words.testMode);
-  await ann.inspect('bill');
   await ann.press(words.byCard({ amount: room.money(378.3) }));
   await ann.follow('Back');
   await ann.press(words.byCard({ amount: room.money(378.3) }));
@@ -272,7 +262,6 @@ async function readPapers(room, { ann, otto }) {
   await otto.shows('.report', texts.orders.itemSum, room.money(500), texts.orders.giftSum,
     room.money(2125), '5 × Dinner', room.money(500));
   await expectText(otto.page.locator('.report-figure'), /2.975/);
-  await otto.inspect('report');
   const csv = await otto.downloadFromMenu(texts.report.file);
   assert.match(csv.text, /5 × A new roof"?[,;]2125\b/);
   await otto.go('#/operators/audit');

@@ -6,8 +6,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { chooseMethod, openBill, PAY } from '../harness/checkout_page.mjs';
-import { countPages, inspect } from '../harness/event_room.mjs';
 import { eventually, expectCount, expectText, expectValue } from '../harness/expect.mjs';
+import { countPages, PHONE } from '../harness/inspection.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { GalaRoom } from '../houses/gala_room.mjs';
 import { CARDS, startFakeStripe } from '../servers/fake_stripe.mjs';
@@ -38,6 +38,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
   // From the page's link to sign in, through the mail, and back.
   const signUp = async (name, hash, link) => {
     const guest = await room.visit(null, null, hash);
+    await guest.page.setViewportSize(PHONE);
     const email = `${name.toLowerCase()}@example.org`;
     await guest.follow(link);
     await guest.fill({ email });
@@ -74,6 +75,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
   await t.test('a stranger buys tickets and gives at once', async () => {
     const dee = await room.visit(null, null, `#/sales/${id}/give`);
     guests.Dee = dee;
+    await dee.page.setViewportSize(PHONE);
     await dee.press('Buy');
     await dee.fill({ quantity: '2', name: 'Dee', email: 'dee@example.org' });
     await dee.shows('.order-view', 'you pay €30 by card');
@@ -83,7 +85,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await dee.shows('.held-order', 'Your order of €30 is not paid yet');
     await dee.follow('Give');
     await dee.shows('.item-cards', '18 left');
-    await inspect(dee, 'held-order');
+    await dee.inspect('held-order');
     await dee.follow('Pay €30 by card');
     await dee.press('Pay');
     await dee.shows('.ticket-view', 'You have paid for: 2 × Closing party', '2 seats, paid');
@@ -104,11 +106,9 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     for (const [i, [name, number]] of Object.entries(cards).entries()) {
       const guest = await signUp(name, `#/auctions/${lots[i].id}`, 'Sign in to bid');
       await guest.shows('.bid-box', 'With a saved card you can bid up to €500 at once.');
-      if (i === 0) await inspect(guest, 'lot-of-stranger');
       await guest.follow('Save a card to bid');
       await guest.shows('.card-view', 'Hill School may charge my bill for Gala', 'up to €550 in all',
         'during or after the sale');
-      if (i === 0) await inspect(guest, 'save-card');
       await saveCard(guest, number);
       await guest.part('.bid-main button').click();
       await eventually(async () => assert.notEqual(
@@ -120,7 +120,6 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     const { Ann: ann } = guests;
     await ann.go('#/account');
     await ann.shows('.narrow-view', 'Visa •••• 4242, valid until 07/2034', 'agreed to up to €550');
-    await inspect(ann, 'own-card');
     await ann.press('Replace the card');
     await ann.page.getByLabel('Card number').fill('4000056655665556');
     await ann.press('Save card');
@@ -132,7 +131,6 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     for (const lot of lots) await operator.request('POST', `/api/auctions/${lot.id}/close`, {});
     await olga.go(staffPage('charges'));
     await olga.shows('.charges', '3 cards: €330.00', 'Ann', '5556', '€110.00', 'Bea', 'Cai');
-    await olga.inspect('charges-preview');
     fake.delayMs = 300;
     await olga.press('Charge €330.00 to 3 cards');
     await olga.confirm('Charge €330.00 to 3 cards');
@@ -152,7 +150,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await bea.page.reload();
     await bea.follow('Save a card to bid');
     await bea.shows('.card-view', '9979', 'Please save another card');
-    await inspect(bea, 'unusable-card');
+    await bea.inspect('unusable-card');
     await saveCard(bea, CARDS.good);
     await bea.part('.bid-main button').waitFor();
   });
@@ -236,14 +234,13 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
       const guest = guests[name];
       await guest.go('#/mine');
       await guest.shows('.own-delivery', 'Will you collect your lots');
-      if (name === 'Ann') await inspect(guest, 'choice-of-delivery');
       await guest.press('Send by post');
       await guest.fill({ address: `2 <b>${name} Road\nLeeds` });
       await guest.confirm('Save');
       await guest.shows('.purchases', `2 <b>${name} Road`, 'as soon as we have added the postage');
       await expectCount(guest.part('.own-paper .button-primary'), 0);
     }
-    await inspect(guests.Ann, 'waiting-for-postage');
+    await guests.Ann.inspect('waiting-for-postage');
     await olga.go(staffPage('charges'));
     await olga.shows('.charges', 'No card is ready', '2 bills are waiting for the postage',
       'Ann', 'The postage must be set first', 'Cai', 'has not chosen');
@@ -252,7 +249,6 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
   await t.test('the desk sets the postage, and neither it nor a line is a gift', async () => {
     await olga.follow('Set the postage');
     await olga.shows('.parcels', 'Ann', '1. Clock', '4. Vase', '2 <b>Ann Road', 'Cai', 'not chosen');
-    await olga.inspect('parcels-without-postage');
     for (const [name, amount] of [['Ann', '6.50'], ['Bea', '0']]) {
       await olga.press('Set the postage', parcelOf(name));
       await olga.fill({ amount });
@@ -324,7 +320,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
       if (name === 'Ann') await olga.inspect('parcels');
     }
     await guests.Ann.shows('.purchases', 'Sent on', 'DHL Ann 1', '1. Clock');
-    await inspect(guests.Ann, 'sent-parcel');
+    await guests.Ann.inspect('sent-parcel');
     await eventually(() => assert.equal(
       mails.texts('ann@example.org').filter((text) => /Clock.*Tracking: DHL Ann 1/s.test(text)).length, 1));
 
@@ -366,7 +362,6 @@ test('at the checkout one deliberate press charges the card, and then hands the 
   await clerk.go(`${staffPage('checkout')}?party=%23${numbers[0]}`);
   const charge = clerk.page.getByRole('button', { name: /^Charge €80\.00 to Visa/ });
   await charge.press('Enter');
-  await clerk.inspect('checkout-with-card');
   assert.deepEqual(fake.payments, []);
   await charge.click();
   await clerk.shows('.party-panel', '€80.00 was charged to Visa •••• 4242.');

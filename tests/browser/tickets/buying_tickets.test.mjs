@@ -1,12 +1,12 @@
 // A stranger with a phone: from the shared link through the mailed code to her ticket, the door and
-// her first bid, and what can go wrong on the way. inspect() checks accessibility and large text.
+// her first bid, and what can go wrong on the way.
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 
-import { inspect, PHONE } from '../harness/event_room.mjs';
 import { eventually, expectCount } from '../harness/expect.mjs';
+import { PHONE } from '../harness/inspection.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { GalaRoom } from '../houses/gala_room.mjs';
 import { startFakeStripe } from '../servers/fake_stripe.mjs';
@@ -109,10 +109,9 @@ test('in a house with card payments', async (t) => {
     await sam.shows('.order-view', '6 February', '19:00', '€45', 'Free', '€320 · 8 seats · 3 left',
       '120 seats are left', 'up to €500');
     await sam.page.getByRole('checkbox', { name: 'Keep my card', checked: false }).click();
-    await inspect(sam, 'ticket-form');
     await sam.press('Buy 2 tickets for €90');
     await sam.shows('.code-screen', 'sam@example.org', 'Then you pay €90 by card');
-    await inspect(sam, 'ticket-code');
+    await sam.inspect('ticket-code');
     await sam.type(await mails.code('sam@example.org'));
     await sam.shows('h1', '9000 eur');
     assert.equal(sam.presses, 5);
@@ -120,7 +119,6 @@ test('in a house with card payments', async (t) => {
     await sam.shows('.ticket-view', 'See you there, Sam', '6 February', '19:00', 'The Great Hall',
       'Total: €90', '2 seats, paid', 'Hill School, 1 Mill Lane');
     await nameCompanion(sam);
-    await inspect(sam, 'ticket');
     const calendar = await sam.page.getByRole('link', { name: 'Add to calendar' })
       .evaluate(async ({ href }) => (await fetch(href)).text());
     assert.match(calendar, /SUMMARY:Winter Gala/);

@@ -108,7 +108,6 @@ test('the door', async (t) => {
 
   await t.test('a companion arrives first, and her name does not work twice', async () => {
     await find('priya', 'Sam Nair’s party');
-    await door.inspect('door');
     await door.press('Clear the selection');
     await door.page.getByLabel('Select Priya Nair').check();
     await door.type('\n');
@@ -155,7 +154,6 @@ test('the door', async (t) => {
       'Sam Nair', '1 of 3 here');
     await second.shows('.waiting-guests', 'Waiting 11');
     assert.ok((await second.part('[name="search"]').boundingBox()).y < 200);
-    await second.inspect('guests-seats');
     await second.part(`[name="arrive-${ann.number}"]`).click();
     await second.shows('dialog', 'Not paid');
     await second.confirm('Cancel');
@@ -164,7 +162,6 @@ test('the door', async (t) => {
   await t.test('the list and its files have companions, totals and names as text', async () => {
     await second.go(at('guest_sheet'));
     await second.shows('.guest-sheet', 'Fish', '2', 'Beans', '1', 'No answer', '16', FORMULA);
-    await second.inspect('guest-sheet');
     const download = async (words) => {
       const [file] = await Promise.all([second.page.waitForEvent('download'), second.press(words)]);
       return (await readFile(await file.path(), 'utf8')).trim().split('\r\n');

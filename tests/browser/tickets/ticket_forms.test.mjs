@@ -29,13 +29,11 @@ test('an organiser sells tickets', async (t) => {
   await t.test('a name and a price are enough for a stranger to buy', async () => {
     await olga.press('Add a ticket');
     await olga.fill({ name: 'Dinner', price: '75' });
-    await olga.inspect('ticket-form');
     await olga.confirm('Save');
     const bob = await operator.invite('Bob', 0);
     await bob.request('POST', `${path}/purchases`, { lines: [{ item_id: '1', quantity: 2 }] });
     await olga.press('Ticket settings');
     await olga.fill({ capacity: '10', seat_question: 'Meal', choices: 'Fish\n\nBeef' });
-    await olga.inspect('ticket-settings');
     await olga.confirm('Save');
     await expectSale({ capacity: 10, seat_question: { text: 'Meal', choices: ['Fish', 'Beef'] } });
   });
@@ -53,7 +51,6 @@ test('an organiser sells tickets', async (t) => {
     await olga.confirm('Save');
     await olga.shows('.item-table', 'Table', 'Ticket for 8', 'Child', 'Ticket', '€0.00', '0 / 9');
     await olga.shows('.ticket-panel', 'Seats taken: 2 of 10');
-    await olga.inspect('ticket-items');
   });
 
   await t.test('the desk exceeds the capacity only after a question', async () => {
