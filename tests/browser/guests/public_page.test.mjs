@@ -66,8 +66,6 @@ test('the organiser’s story is the same beside her form, and with and without 
   await olga.part('[name="sponsor_url"]').first().fill('www.bakery.example');
   await olga.press('Save');
   await olga.shows('.house-form > .form-end', 'Saved.');
-  // Where the last field has left the page, the sticky Save can lie over another button.
-  await olga.page.evaluate(() => scrollTo(0, 0));
   await olga.inspect('public-page');
 
   await olga.go(staffPage('items'));

@@ -9,9 +9,11 @@ export async function faultsOn(page, only = null) {
   if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(AXE);
   // The whole result is large, and Playwright is slow to copy it out of the page.
   const violations = await page.evaluate(async (rules) => {
-    // An element that is fading has too little contrast.
+    // An element that is fading has too little contrast. A form's sticky end covers some control,
+    // which the user uncovers by scrolling.
     const still = new CSSStyleSheet();
-    still.replaceSync('* { transition: none !important; animation-duration: 0s !important; }');
+    still.replaceSync(`* { transition: none !important; animation-duration: 0s !important; }
+      .form-end { position: static !important; }`);
     document.adoptedStyleSheets.push(still);
     const result = await window.axe.run(document, {
       runOnly: rules ?? ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],

@@ -149,6 +149,9 @@ export const SCREENS = [
   ...ENDING_LOT,
 ];
 
+/** All, unless SCREEN=pattern chooses some by their names. */
+export const CHOSEN_SCREENS = SCREENS.filter(({ name }) => name.match(process.env.SCREEN ?? ''));
+
 /** Shows one screen after another. Only the page of the present role stays open. */
 export class Viewer {
   #house;

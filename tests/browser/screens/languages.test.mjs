@@ -10,11 +10,12 @@ import { test } from 'node:test';
 import { faultsOn } from '../harness/axe.mjs';
 import { eventually, expectCount } from '../harness/expect.mjs';
 import { LAPTOP } from '../harness/inspection.mjs';
+import { setTextSize } from '../harness/layout.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { textFilesOf } from '../harness/texts.mjs';
 import { openSampleHouse } from '../houses/sample_house.mjs';
 import { FROM_SOURCES } from '../servers/gavel_process.mjs';
-import { SCREENS, Viewer } from './catalogue.mjs';
+import { CHOSEN_SCREENS, Viewer } from './catalogue.mjs';
 
 const PHONE = { width: 390, height: 844 };
 const { browser } = scenarios({ launch: () => ({ dispose() {} }) });
@@ -22,8 +23,8 @@ const { browser } = scenarios({ launch: () => ({ dispose() {} }) });
 // ---- Words -----------------------------------------------------------------------
 
 const ICU_SYNTAX = /(\{\w+\}|\{\w+, \w+,|(?:=\d|one|other) \{)/g;
-// Names of products and currencies, and the placeholders of a payment link.
-const NOT_TRANSLATED = /\b(Gavel|USD|EUR|zzz|UTC)\b|\{\w+\}/g;
+// Names of products, currencies and settings, addresses, and the placeholders of a payment link.
+const NOT_TRANSLATED = /\b(Gavel|Visa|USD|EUR|zzz|UTC|[A-Z]+_[A-Z_]+|http:\S+)\b|\{\w+\}/g;
 const wordsIn = (text) => text.toLowerCase().match(/\p{L}{2,}/gu) ?? [];
 
 // The words of all branches of the messages, without the names of arguments.
@@ -89,7 +90,8 @@ function faultsOfLayout() {
     if (!node.checkVisibility({ opacityProperty: true }) || node.closest('.visually-hidden, thead')) continue;
     const { fontSize, overflowX } = getComputedStyle(node);
     if (node.matches('input, select, textarea')) {
-      if (parseFloat(fontSize) < 16) faults.push(`${node.name} has letters of ${fontSize}`);
+      const isTypedIn = !node.matches('[type="checkbox"], [type="radio"]');
+      if (isTypedIn && parseFloat(fontSize) < 16) faults.push(`${node.name} has letters of ${fontSize}`);
       continue;
     }
     // Texts of users can have any length, and some are shortened.
@@ -110,16 +112,16 @@ function faultsOfLayout() {
 async function faultsOnPhone(page, textSizes) {
   const faults = [];
   await page.setViewportSize(PHONE);
-  for (const size of [...textSizes, '']) {
-    await page.evaluate((text) => { document.documentElement.style.fontSize = text; }, size);
-    if (size) faults.push(...(await page.evaluate(faultsOfLayout)).map((one) => `${size}: ${one}`));
+  for (const size of textSizes) {
+    await setTextSize(page, size);
+    faults.push(...(await page.evaluate(faultsOfLayout)).map((fault) => `${size} px: ${fault}`));
   }
   return faults;
 }
 
 // problemsOf(visitor, isForPhones) may change the size of the page.
 async function visitAll(t, viewer, problemsOf) {
-  for (const screen of SCREENS) {
+  for (const screen of CHOSEN_SCREENS) {
     await t.test(screen.name, async () => {
       const visitor = await viewer.show(screen);
       const size = visitor.page.viewportSize();
@@ -145,7 +147,7 @@ test('a German page has no English word, serious problem or cut text', async (t)
     if (isForPhones) await page.setViewportSize(LAPTOP);
     const problems = [...await englishWords(), ...await faultsOn(page)];
     if (!isForPhones) return problems;
-    return [...problems, ...await faultsOnPhone(page, ['100%', '200%']), ...await englishWords()];
+    return [...problems, ...await faultsOnPhone(page, [32, 16]), ...await englishWords()];
   });
   assert.deepEqual(house.problems, []);
 });
@@ -191,7 +193,7 @@ test('a language that is added as files has no untranslated or cut text', async 
       await page.locator('meta[name="description"]').getAttribute('content'), /^See the lots/));
   });
   await visitAll(t, viewer, async ({ page }, isForPhones) => [
-    ...isForPhones ? await faultsOnPhone(page, ['100%']) : [],
+    ...isForPhones ? await faultsOnPhone(page, [16]) : [],
     ...await wrongWordsOn(page, house, (word) => /^[a-z]{3,}$/.test(word)),
   ]);
   assert.deepEqual(house.problems, []);

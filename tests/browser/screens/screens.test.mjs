@@ -1,5 +1,5 @@
 // Each screen of the catalogue is readable and accessible on a laptop, on a phone, and on a phone
-// with text at 200 %. SCREEN=pattern chooses screens by their names.
+// with text at 200 %.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -10,9 +10,8 @@ import { faultsOfScreen } from '../harness/inspection.mjs';
 import { chosenLanguages } from '../harness/language_choice.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { openSampleHouse } from '../houses/sample_house.mjs';
-import { SCREENS, Viewer } from './catalogue.mjs';
+import { CHOSEN_SCREENS, SCREENS, Viewer } from './catalogue.mjs';
 
-const CHOSEN = SCREENS.filter(({ name }) => new RegExp(process.env.SCREEN ?? '').test(name));
 const { browser } = scenarios({ launch: () => ({ dispose() {} }) });
 
 function pageOf(address) {
@@ -24,7 +23,7 @@ for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
   test(`the screens have no cut text, small control or serious problem (${locale})`, async (t) => {
     const house = await openSampleHouse(t, browser(), locale);
     const viewer = new Viewer(house);
-    for (const screen of CHOSEN) {
+    for (const screen of CHOSEN_SCREENS) {
       await t.test(screen.name, async () => {
         const { page } = await viewer.show(screen);
         await page.locator('main details:not(.menu)').evaluateAll((nodes) => {
