@@ -18,8 +18,10 @@ const PICTURED_LOTS = 9;
 const TEXT_FIELDS = new Set(['name', 'description', 'category', 'donor', 'place', 'text', 'answer',
   'address', 'payment', 'terms', 'legal_notice', 'gift_receipt_text', 'email']);
 
+const now = () => Math.ceil(Date.now() / 1_000);
+
 // Returns the lots that show each kind of rule and of end. They are in no sale.
-async function addKindsOfLots({ post, server }, bidder) {
+async function addKindsOfLots({ operator, post }, bidder) {
   const lots = {};
   for (const [kind, rules] of Object.entries({
     'all rules': {
@@ -27,10 +29,11 @@ async function addKindsOfLots({ post, server }, bidder) {
       buy_now_price: 900, buy_now_policy: 'always',
       soft_close: { window_seconds: 120, extension_seconds: 120 },
     },
+    expired: { duration_seconds: 1 },
     extended: SHORT_LOT,
     sealed: { format: 'sealed_first_price' },
     Vickrey: { format: 'vickrey' },
-    scheduled: { opens_at: server.now() + DAY_SECONDS, duration_seconds: DAY_SECONDS },
+    scheduled: { opens_at: now() + DAY_SECONDS, duration_seconds: DAY_SECONDS },
     Dutch: {
       format: 'dutch', starting_bid: 90, dutch: { floor: 10, step: 1, interval_seconds: 3_600 },
     },
@@ -39,15 +42,16 @@ async function addKindsOfLots({ post, server }, bidder) {
   })) {
     const name = `№ ${Object.keys(lots).length + 1}`;
     ({ auction: lots[kind] } = await post('auctions', { name, starting_bid: 5, ...rules }));
-    if (!['scheduled', 'Dutch'].includes(kind)) await bidder.placeBid(lots[kind].id, 10);
+    if (!['expired', 'scheduled', 'Dutch'].includes(kind)) await bidder.placeBid(lots[kind].id, 10);
   }
   await post(`auctions/${lots.cancelled.id}/cancel`);
-  await post(`auctions/${lots.closed.id}/close`);
-  await server.advanceClock(SHORT_LOT.soft_close.extension_seconds);
+  for (const { id } of [lots.extended, lots.closed]) await post(`auctions/${id}/close`);
+  await eventually(async () => assert.notEqual(
+    (await operator.request('GET', `/api/auctions/${lots.expired.id}`)).auction.status, 'OPEN'));
   return lots;
 }
 
-async function describeHouse({ request, server, sale }, [cover, logo]) {
+async function describeHouse({ request, sale }, [cover, logo]) {
   await request('PUT', 'house', {
     name: 'Hill School', currency: 'EUR', address: '1 Mill Lane', tax_number: 'DE 123',
     iban: 'DE89370400440532013000', payment: 'Cash or card at the desk.',
@@ -55,7 +59,7 @@ async function describeHouse({ request, server, sale }, [cover, logo]) {
   });
   await request('PATCH', `sales/${sale.id}`, {
     name: 'Spring evening', place: 'The Great Hall', description: 'All of it pays for a library.',
-    starts_at: Math.ceil(server.now()) + 3_600, closes_at: server.now() + 7_200, goal: 20_000,
+    starts_at: now() + 3_600, closes_at: now() + 7_200, goal: 20_000,
     cover: cover.large, capacity: 120, guest_limit: 5_000, card_limit: 500, delivery: true,
     sponsors: [
       { name: 'Mill Bakery', logo: logo.small, url: 'https://bakery.example' },
@@ -68,9 +72,9 @@ async function describeHouse({ request, server, sale }, [cover, logo]) {
 }
 
 // Ann has tickets, a gift and a saved card. She has won one lot, leads one below its reserve and is
-// outbid on a third. Ben has won a consigned lot, which he wants by post.
+// outbid on a third. Ben has won a consigned lot, which he wants by post. Cleo will collect two lots.
 async function runEvening(house, pictured) {
-  const { post, request, stripe, ann, ben, consignor } = house;
+  const { post, request, stripe, ann, ben, cleo, consignor } = house;
   const path = `sales/${house.sale.id}`;
   const add = async (fields) => (await post('auctions', { sale_id: house.sale.id, ...fields })).auction;
   const lots = [];
@@ -90,7 +94,10 @@ async function runEvening(house, pictured) {
   for (const lot of [outbid, consigned, ...lots.slice(2, 6)]) {
     await ben.placeBid(lot.id, lot.starting_bid + 30);
   }
-  for (const { id } of [won, consigned]) await post(`auctions/${id}/close`);
+  const ofCleo = lots.slice(6, 8);
+  for (const lot of ofCleo) await cleo.placeBid(lot.id, lot.starting_bid);
+  for (const { id } of [won, consigned, ...ofCleo]) await post(`auctions/${id}/close`);
+  await request('PUT', `${path}/invoices/${cleo.number}/delivery`, { method: 'collect' });
   await post(`${path}/items/1/orders`, { bidder: `#${ann.number}`, amount: 250 });
   await post(`${path}/items/2/orders`, { bidder: `#${ann.number}`, quantity: 2 });
   await ann.request('PUT', `/api/${path}/card_consent`, { up_to: 5_000 });
@@ -142,8 +149,7 @@ export async function openSampleHouse(...[t, browser, locale, environment = {}, 
   const [stripe, mails] = await Promise.all([startFakeStripe(), MailServer.launch()]);
   const house = await GalaRoom.open(t, browser, locale, {
     ...stripe.env, MAIL_URL: mails.url, RATE_LIMIT_BURST: '10000', ...environment,
-  }, { ...options, movableClock: true })
-    .finally(() => t.after(() => Promise.all([stripe.close(), mails.close()])));
+  }, options).finally(() => t.after(() => Promise.all([stripe.close(), mails.close()])));
   const ownTexts = new Set(['Olga', 'Gala']);
   const request = (method, path, body = {}) => {
     JSON.stringify(body, (key, value) => {
@@ -161,6 +167,7 @@ export async function openSampleHouse(...[t, browser, locale, environment = {}, 
     stripe, ownTexts, request, invite, post: (path, body) => request('POST', path, body),
     ann: await invite('Ann Underwood', 50_000),
     ben: await invite('Ben Stone', 50_000),
+    cleo: await invite('Cleo Hart', 50_000),
     newcomer: await invite('Nina Park', 0),
     consignor: await invite('Henrietta Richardson', 100),
   });

@@ -71,8 +71,9 @@ const OF_GUESTS = screensOf('guest', [
   ['the lots of a sale', inSale(''), '.badge-standing'],
   ['all lots', 'auctions', '.card'],
   ['a search without a result', 'auctions?q=zzz', '#auctions-empty'],
-  ...['outbid', 'won', 'reserved', 'all rules', 'extended', 'sealed', 'Vickrey', 'scheduled', 'Dutch',
-    'cancelled', 'closed'].map((kind) => [`a lot: ${kind}`, lot(kind), '.sale .price']),
+  ...['outbid', 'won', 'reserved', 'all rules', 'expired', 'extended', 'sealed', 'Vickrey',
+    'scheduled', 'Dutch', 'cancelled', 'closed',
+  ].map((kind) => [`a lot: ${kind}`, lot(kind), '.sale .price']),
   ['a lot: live', ({ sales }) => `auctions/${sales.chairs.id}`, '.sale .price'],
   ['the live sale', ({ sales }) => `sales/${sales.live.id}/live`, '.live-ask'],
   ['giving and buying', inSale('/give'), '.item-card'],
@@ -99,7 +100,8 @@ const OF_STAFF = screensOf('operator', [
   ['editing a lot', ({ kinds }) => `sell?edit=${kinds.scheduled.id}`, '#create-form'],
   ['the console', ({ sales }) => `operators/sales/${sales.live.id}/live`, '.live-ask'],
   ['the auctioneer', ({ sales }) => `operators/sales/${sales.live.id}/auctioneer`, '.live-ask'],
-  ['a bill', billOfAnn, '.bill-balance'],
+  ['a bill', (house) => staff(`checkout?party=${house.cleo.number}`)(house), '.bill-balance'],
+  ['a bill with notes and a saved card', billOfAnn, '.bill-balance'],
   ['a statement', (house) => staff(`consignors?party=${house.consignor.number}`)(house),
     '.bill-balance'],
   ['a party at the door', staff('door'), '.door-party', (door) => door.fill({ search: 'priya' })],
@@ -138,7 +140,7 @@ const OF_PROJECTORS = screensOf('projector', [
 // It comes last, so that its lot cannot end during another screen.
 const ENDING_LOT = screensOf('guest', [
   ['a lot: about to end', async ({ post, ann }) => {
-    const { auction } = await post('auctions', { name: '№ 9', starting_bid: 5, ...SHORT_LOT });
+    const { auction } = await post('auctions', { name: '№ 10', starting_bid: 5, ...SHORT_LOT });
     await ann.placeBid(auction.id, 10);
     return `auctions/${auction.id}`;
   }, '.sale .price'],

@@ -14,7 +14,7 @@ const LAPTOP = { width: 1_200, height: 780 };
 const PHONE = { width: 390, height: 760 };
 // The name of each picture's screen.
 const PICTURES = {
-  bidding: 'a lot: outbid', steps: 'the next steps', sale: 'staff: overview',
+  bidding: 'a lot: outbid', steps: 'staff: sales', sale: 'staff: overview',
   desk: 'a bid at the desk', payment: 'a bill', door: 'a party at the door',
 };
 
