@@ -10,10 +10,10 @@ from .installation import ADMIN, Installation
 
 
 def whole_help(gavel: Installation) -> str:
-    """The output of --help, and that of each command in its list of commands."""
+    """The output of --help, and that of each command in its lists of commands."""
     text = gavel.run("--help")
-    listed = re.search(r"^Commands:\n(.*?)\n\n", text, re.M | re.S)
-    commands = re.findall(r"^  ([a-z]\S*)", listed[1], re.M) if listed else []
+    listed = re.findall(r"^Commands[^\n]*:\n(.*?)\n\n", text, re.M | re.S)
+    commands = re.findall(r"^  ([a-z]\S*)", "\n".join(listed), re.M)
     return "\n".join([text, *(gavel.run(command, "--help") for command in commands)])
 
 
@@ -38,7 +38,7 @@ def metrics_of(gavel: Installation) -> dict[str, dict[str, dict]]:
 
 def settings_in(help_text: str) -> set[str]:
     """Names that begin a line of the list of settings, and those in its second column."""
-    listed = help_text.partition("\nsettings, ")[2].partition("\nUsage: ")[0]
+    listed = re.split(r"\n(?:settings, |Environment:)", help_text)[1].partition("\nUsage: ")[0]
     return {*re.findall(r"^  ([A-Z][A-Z_]+)(?: |$)", listed, re.M),
             *re.findall(r"\b[A-Z]+(?:_[A-Z]+)+\b", listed)}
 
