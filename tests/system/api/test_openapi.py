@@ -756,6 +756,7 @@ class Walk(SystemTest):
         [twin] = self.walk("POST", accounts, 201, {"paddle": "A7"}).json["accounts"]
         self.walk("POST", account + "/merge", 200, {"into": int(ann)}, account=str(twin["number"]))
         self.walk("GET", accounts, 200)
+        self.walk("GET", accounts, 200, query=f"?numbers={ann},{bob}&as_guest=1")
         some = self.walk("GET", accounts, 200, query=f"?numbers={ann},{bob}")
         self.assertEqual(len(some.json["accounts"]), 2)
         self.walk("PUT", account + "/email", 204, {"email": "first@example.org"}, account=ann)
