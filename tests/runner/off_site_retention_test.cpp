@@ -32,9 +32,9 @@ class CopyingHouse {
     // After a start or a jump of the clock, a copy and a clean-up are due at once.
     void stay_off(std::int64_t seconds) {
         clock_ = {};
-        sleep(seconds);
+        suspend(seconds);
     }
-    void sleep(std::int64_t seconds) {
+    void suspend(std::int64_t seconds) {
         true_s_ += seconds;
         copy();
         clean_up();
@@ -45,7 +45,7 @@ class CopyingHouse {
     }
     void set_clock_while_running(std::int64_t error_s) {
         error_s_ = error_s;
-        sleep(1);
+        suspend(1);
     }
 
     std::int64_t now() const { return true_s_; }
@@ -111,13 +111,13 @@ TEST_CASE("retention: a jump of any size while the server runs costs no daily sn
         CopyingHouse house;
         const std::int64_t jumped = house.now();
         const auto daily = [&] { return house.count(jumped - 26 * a_day, jumped - 3 * a_day); };
-        house.sleep(1);
+        house.suspend(1);
         const std::int64_t before = daily();
         REQUIRE(before >= 22);
         house.set_clock_while_running(days * a_day);
         CHECK(daily() == before);
         house.run(3 * a_day - 6 * CopyingHouse::hour);
-        house.sleep(1);
+        house.suspend(1);
         CHECK(daily() == before);
         CHECK(house.stay_of_name(jumped) <= 35 * a_day);
     }
@@ -126,7 +126,7 @@ TEST_CASE("retention: a jump of any size while the server runs costs no daily sn
 TEST_CASE("retention: a laptop that sleeps for most of each day removes an erased name in time") {
     CopyingHouse house;
     const std::int64_t erased = house.now();
-    for (int day = 0; day < 35; ++day) house.sleep(a_day);
+    for (int day = 0; day < 35; ++day) house.suspend(a_day);
     CHECK(house.count(0, erased) == 0);
 }
 
