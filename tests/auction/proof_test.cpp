@@ -55,8 +55,8 @@ std::string replaced(std::string text, const std::string& what, const std::strin
 }
 
 // An auction with maximums, a reserve, soft close and retractions, and one command each second.
-struct Sale : TimedBook {
-    Sale() {
+struct ProvedSale : TimedBook {
+    ProvedSale() {
         AuctionRules rules = proxy_rules();
         rules.reserve = money(80);
         rules.retractions = true;
@@ -84,7 +84,7 @@ ProofReport::Fault fault_of(const std::string& proof) {
 }
 
 TEST_CASE("an accepted command has a receipt, and a refused one has none") {
-    Sale sale;
+    ProvedSale sale;
     std::vector<Receipt> receipts;
     for (const auto& command : {maximum(sale.id, "cy", 300), bid(sale.id, "cy", 310)}) {
         const Applied applied = sale.entry(command);
@@ -174,7 +174,7 @@ TEST_CASE("a plain auction has a proof that anyone can check with a hash tool") 
 
 TEST_CASE(
     "a proof has no secrets before the end, and then all but the amounts that no price reached") {
-    Sale sale;
+    ProvedSale sale;
     std::string proof = sale.proof();
     for (const char* secret : {":4321", ":234", "\"reserve\":80", "value", "salt"}) {
         CAPTURE(secret);
@@ -194,7 +194,7 @@ TEST_CASE(
 }
 
 TEST_CASE("one altered byte is found, wherever it is") {
-    Sale sale;
+    ProvedSale sale;
     sale.entry(close(sale.id));
     const std::string proof = sale.proof();
     const auto acts_begin = proof.find('\n') + 1;
@@ -216,7 +216,7 @@ TEST_CASE("one altered byte is found, wherever it is") {
 }
 
 TEST_CASE("a dropped bid is found, with its place") {
-    Sale sale;
+    ProvedSale sale;
     sale.entry(close(sale.id));
     auto lines = lines_of(sale.proof());
     lines.erase(lines.begin() + 3);
@@ -230,7 +230,7 @@ TEST_CASE("a dropped bid is found, with its place") {
 }
 
 TEST_CASE("two swapped bids are found, with their place") {
-    Sale sale;
+    ProvedSale sale;
     sale.entry(close(sale.id));
     auto lines = lines_of(sale.proof());
     std::swap(lines[3], lines[5]);
@@ -241,7 +241,7 @@ TEST_CASE("two swapped bids are found, with their place") {
 }
 
 TEST_CASE("a forged chain breaks the rules or differs from the published heads") {
-    Sale sale;
+    ProvedSale sale;
     sale.entry(close(sale.id));
     const std::string proof = sale.proof();
     const std::string heads = heads_of(sale.book, "log").rest();
@@ -260,7 +260,7 @@ TEST_CASE("a forged chain breaks the rules or differs from the published heads")
     CHECK(fault_of(chained_again(lines)).what == "act 3: the rules refuse it");
 
     // The rules allow that the last bid is missing; only the published heads show it.
-    Sale open;
+    ProvedSale open;
     open.entry(bid(open.id, "bob", 300));
     const std::string later_heads = heads_of(open.book, "log").rest();
     lines = lines_of(open.proof());
@@ -275,7 +275,7 @@ TEST_CASE("a forged chain breaks the rules or differs from the published heads")
 }
 
 TEST_CASE("a forged offer of the lot breaks the rules") {
-    Sale sale;
+    ProvedSale sale;
     sale.entry(close(sale.id));
     sale.entry({.action = OfferLot{sale.id, "dan"}});
     sale.entry({.action = AnswerLotOffer{sale.id, "dan", true}});
@@ -292,7 +292,7 @@ TEST_CASE("a forged offer of the lot breaks the rules") {
 }
 
 TEST_CASE("earlier heads cover the acts up to then") {
-    Sale sale;
+    ProvedSale sale;
     sale.entry(bid(7, "bob", 300));  // of another auction
     const std::string heads = heads_of(sale.book, "log").rest();
     sale.entry(bid(sale.id, "bob", 300));
@@ -330,7 +330,7 @@ TEST_CASE("sealed bids are not in proofs and heads before the end") {
 }
 
 TEST_CASE("the proof of a cancelled auction holds and opens no secrets") {
-    Sale sale;
+    ProvedSale sale;
     sale.entry(cancel(sale.id));
     CHECK(sale.proof().find("opens") == std::string::npos);
     const auto report = check_proof(sale.proof());
@@ -362,7 +362,7 @@ TEST_CASE("the proof of an auction that was created and closed by transactions h
 }
 
 TEST_CASE("a proof continues in a book that was restored meanwhile") {
-    Sale sale;
+    ProvedSale sale;
     for (int i = 0; i < 3'000; ++i) sale.entry(maximum(sale.id, "ann", 5'000 + i));
     const AuctionBook restored = AuctionBook::deserialize(sale.book.serialize());
     ProofWriter writer(sale.at(sale.id), "log");
@@ -376,7 +376,7 @@ TEST_CASE("a proof continues in a book that was restored meanwhile") {
 }
 
 TEST_CASE("a text that is no proof is refused") {
-    Sale sale;
+    ProvedSale sale;
     const std::string proof = sale.proof();
     const std::string lines[] = {
         "",
