@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 
 import { REORDER_MS } from '../../../frontend/static/limits.js';
 import { eventually, expectCount, expectText } from '../harness/expect.mjs';
+import { LAPTOP } from '../harness/inspection.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { Account } from '../houses/account.mjs';
 import { GavelProcess, send } from '../servers/gavel_process.mjs';
@@ -15,7 +16,6 @@ import { GavelProcess, send } from '../servers/gavel_process.mjs';
 const { scenario } = scenarios();
 const run = promisify(execFile);
 const BENCHMARK = fileURLToPath(new URL('../../../evaluation/benchmark.py', import.meta.url));
-const LAPTOP = { width: 1366, height: 768 };
 const OWN_SERVER = { launch: () => GavelProcess.launch(), viewport: LAPTOP };
 
 const button = (place, name) => place.getByRole('button', { name, exact: true });

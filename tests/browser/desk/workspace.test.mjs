@@ -7,10 +7,10 @@ import '../harness/texts.mjs';
 import { STAFF_PAGES } from '../../../frontend/static/views/frame/staff_pages.js';
 import { PAY } from '../harness/checkout_page.mjs';
 import { eventually, expectCount, expectText, SLOWNESS } from '../harness/expect.mjs';
+import { LAPTOP } from '../harness/inspection.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { launchHouse, LiveRoom } from '../houses/live_room.mjs';
 
-const LAPTOP = { width: 1366, height: 768 };
 const PHONE = { width: 390, height: 800 };
 const OPTIONS = { timeout: 90_000 * SLOWNESS };
 const TIMED = { live: false, starting_bid: 20 };

@@ -18,7 +18,7 @@ const ATTEMPTS = 20;
 export async function fillCatalogue(url, {
   count, pictured = false, language = 'en', token = '',
 } = {}) {
-  const lots = (await readLots()).filter(({ images }) => !pictured || images !== undefined);
+  const lots = await readLots({ pictured });
   const server = new Server(url, token);
   const images = await uploadImages(server, lots);
   const accounts = token === '' ? new Map() : await createAccounts(server, lots);
@@ -38,15 +38,16 @@ export async function fillCatalogue(url, {
 
 // Uploads the pictures of the first lots that have some, and returns the fields of these lots.
 export async function picturedLots(url, token, count) {
-  const lots = (await readLots()).filter(({ images }) => images !== undefined).slice(0, count);
+  const lots = (await readLots({ pictured: true })).slice(0, count);
   const uploaded = await uploadImages(new Server(url, token), lots);
   return lots.map(({ name, description, category, starting_bid: start, images }) => ({
     name, description, category, starting_bid: start, images: images.map((one) => uploaded.get(one)),
   }));
 }
 
-async function readLots() {
-  return JSON.parse(await readFile(new URL('lots.json', FOLDER), 'utf8'));
+async function readLots({ pictured }) {
+  return JSON.parse(await readFile(new URL('lots.json', FOLDER), 'utf8'))
+    .filter(({ images }) => !pictured || images !== undefined);
 }
 
 // Returns the hashes by the picture's name, or null if the server takes no pictures.

@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 
 import { eventually, expectCount, expectText, SLOWNESS } from '../harness/expect.mjs';
+import { PROJECTOR } from '../harness/inspection.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { Account } from '../houses/account.mjs';
 import { GavelProcess } from '../servers/gavel_process.mjs';
 
 const PUBLIC_URL = 'http://auction.lan:8080';
-const PROJECTOR = { width: 1920, height: 1080 };
 
 const { scenario, withAnother } = scenarios({
   launch: () => GavelProcess.launch({ environment: { PUBLIC_URL } }),
