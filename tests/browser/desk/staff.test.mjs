@@ -399,6 +399,5 @@ scenario('a mail states the end of a lot in the time zone of its sale', async ()
   await operator.request('POST', `/api/sales/${sale.id}/open`, {});
   await (await signUp('Carla', 'carla@example.org')).placeBid(id, 10);
   await (await operator.invite('Dan', 500)).placeBid(id, 20);
-  await eventually(() => assert.match(mails.texts('carla@example.org').at(-1),
-    /Bidding ends on (Jan 3|3 Jan).* (8:00.PM|20:00) CST/));
+  await mails.match('carla@example.org', /Bidding ends on (Jan 3|3 Jan).* (8:00.PM|20:00) CST/);
 });

@@ -70,6 +70,16 @@ export class MailServer {
       .map((text) => decodeURIComponent(text.replaceAll('%', '%25').replaceAll('=', '%')));
   }
 
+  // Waits for a mail whose text has the pattern, and returns the match. Mails arrive in any order.
+  match(address, pattern) {
+    return eventually(() => {
+      const texts = this.texts(address);
+      const found = texts.findLast((text) => pattern.test(text));
+      if (found === undefined) throw new Error(`no mail to ${address} has ${pattern}: ${texts.join('\n')}`);
+      return pattern.exec(found);
+    });
+  }
+
   // The address behind "#" of a link in a mail: `#/in/…`, or `#/unsubscribe/…`. subject: the
   // beginning of the mail's subject.
   link(address, page = 'in', subject = 'Sign in') {

@@ -158,8 +158,8 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
   await t.test('the two others pay through their mail, and all get a receipt', async () => {
     for (const [name, why] of [['Bea', 'did not go through'], ['Cai', 'your bank wants you']]) {
       const guest = guests[name];
-      await guest.go(await eventually(() => /has not charged.*(#\/in\/\S+)/s
-        .exec(mails.texts(`${name.toLowerCase()}@example.org`).at(-1))[1]));
+      const [, link] = await mails.match(`${name.toLowerCase()}@example.org`, /has not charged.*(#\/in\/\S+)/s);
+      await guest.go(link);
       await guest.shows('.own-paper', 'Your saved card was not charged', why);
       await guest.press('Pay €110.00 by card');
       await guest.press('Pay');
@@ -169,9 +169,9 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
       await eventually(() => assert.ok(
         mails.subjects(`${name}@example.org`).includes('Your gift receipt from Hill School'), name));
     }
-    assert.ok(mails.texts('ann@example.org').some((text) => /charged €110\.00.*5556/.test(text)));
+    await mails.match('ann@example.org', /charged €110\.00.*5556/);
     await eventually(() => assert.ok(mails.subjects('ann@example.org').some((one) => /^Invoice/.test(one))));
-    assert.ok(mails.texts('dee@example.org').some((text) => /paid €30\.00.*2 × Closing party/s.test(text)));
+    await mails.match('dee@example.org', /paid €30\.00.*2 × Closing party/s);
     assert.equal((await room.api('GET', 'report')).report.paid, 385);
     await expectCount(olga.part('.work-list li').filter({ hasText: 'card' }), 0);
   });
