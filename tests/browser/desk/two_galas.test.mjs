@@ -197,11 +197,8 @@ async function prepareLastYear(room) {
     await room.api('PATCH', 'guests', { guests: [{ account, paddle, table: '1' }] });
     const bidder = `#${account}`;
     await room.api('POST', 'items/1/orders', { bidder, amount: 250 });
-    for (const act of lots[i] ? [{ act: 'open' }, { act: 'floor', amount: 100 },
-      { act: 'sell', bidder }, { act: 'finish' }] : []) {
-      const path = `/api/auctions/${lots[i].id}`;
-      const { sequence } = (await room.operator.request('GET', path)).auction.live;
-      await room.operator.request('POST', `${path}/live`, { ...act, sequence });
+    for (const act of lots[i] ? [['open'], ['floor', { amount: 100 }], ['sell', { bidder }], ['finish']] : []) {
+      await room.operator.act(lots[i].id, ...act);
     }
     await room.api('POST', `invoices/${account}/payments`,
       { amount: lots[i] ? 350 : 250, method: 'cash' });

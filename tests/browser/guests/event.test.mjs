@@ -188,11 +188,7 @@ test('the projector follows the level, but a called lot comes first', async (t) 
   await wall.shows('.screen', 'A new library', '€250', 'Now: €250 – fills a shelf with books',
     'Ann', 'Give by phone');
   await wall.inspect('wall-appeal', { hasOneSize: true });
-  const act = async (name, fields = {}) => {
-    const path = `/api/auctions/${lots.cottage.id}`;
-    const { sequence } = (await operator.request('GET', path)).auction.live;
-    await operator.request('POST', `${path}/live`, { act: name, sequence, ...fields });
-  };
+  const act = (name, fields) => operator.act(lots.cottage.id, name, fields);
   await act('open');
   await act('floor', { amount: 525 });
   await wall.shows('.live-projector', COTTAGE, 'Donated by Harbour Cottages', 'Value: €900.00');

@@ -1,5 +1,8 @@
 // An account that uses the API without a browser.
 
+import assert from 'node:assert/strict';
+
+import { eventually } from '../harness/expect.mjs';
 import { send } from '../servers/gavel_process.mjs';
 
 export class Account {
@@ -40,6 +43,20 @@ export class Account {
 
   async placeBid(auctionId, amount) {
     return (await this.request('POST', `/api/auctions/${auctionId}/bid`, { amount })).auction;
+  }
+
+  // For the staff: an act of the live console, on the lot as it is now.
+  async act(auctionId, act, fields = {}) {
+    const path = `/api/auctions/${auctionId}`;
+    const { sequence } = (await this.request('GET', path)).auction.live;
+    await this.request('POST', `${path}/live`, { act, sequence, ...fields });
+  }
+
+  // Agrees to charges up to an amount in a sale, and saves a card at the fake of Stripe.
+  async saveCard(stripe, saleId, upTo, number) {
+    await this.request('PUT', `/api/sales/${saleId}/card_consent`, { up_to: upTo });
+    stripe.saveCard((await this.request('POST', '/api/me/card', {})).url, number);
+    await eventually(async () => assert.ok((await this.request('POST', '/api/me/card/check', {})).card));
   }
 
   #send(method, path, body) {

@@ -1,8 +1,5 @@
 // An open gala that takes cards, shared by the tests of one file.
 
-import assert from 'node:assert/strict';
-
-import { eventually } from '../harness/expect.mjs';
 import { CARDS, startFakeStripe } from '../servers/fake_stripe.mjs';
 import { GalaRoom } from './gala_room.mjs';
 
@@ -17,11 +14,6 @@ export async function openCardRoom(t, browser) {
     fake, path,
     at: (key) => `#/operators/sales/${room.sale.id}/${key}`,
     invoiceOf: async ({ number }) => (await room.api('GET', `invoices/${number}`)).invoice,
-    async saveCard(guest, consent = 500, number = CARDS.good) {
-      await guest.request('PUT', `${path}/card_consent`, { up_to: consent });
-      fake.saveCard((await guest.request('POST', '/api/me/card', {})).url, number);
-      await eventually(async () => (
-        assert.ok((await guest.request('POST', '/api/me/card/check', {})).card)));
-    },
+    saveCard: (guest, consent = 500, number = CARDS.good) => guest.saveCard(fake, room.sale.id, consent, number),
   });
 }

@@ -51,9 +51,8 @@ export class LiveRoom {
   }
 
   // As another console.
-  async act(i, act, fields = {}) {
-    await this.operator.request('POST', `/api/auctions/${this.ids[i]}/live`,
-      { act, sequence: (await this.lot(i)).live.sequence, ...fields });
+  act(i, act, fields = {}) {
+    return this.operator.act(this.ids[i], act, fields);
   }
 
   // A guest in the room.

@@ -100,9 +100,7 @@ async function runEvening(house, pictured) {
   await request('PUT', `${path}/invoices/${cleo.number}/delivery`, { method: 'collect' });
   await post(`${path}/items/1/orders`, { bidder: `#${ann.number}`, amount: 250 });
   await post(`${path}/items/2/orders`, { bidder: `#${ann.number}`, quantity: 2 });
-  await ann.request('PUT', `/api/${path}/card_consent`, { up_to: 5_000 });
-  stripe.saveCard((await ann.request('POST', '/api/me/card', {})).url, CARDS.good);
-  await eventually(async () => assert.ok((await ann.request('POST', '/api/me/card/check', {})).card));
+  await ann.saveCard(stripe, house.sale.id, 5_000, CARDS.good);
   await request('PUT', `accounts/${ben.number}/address`, { address: '2 High Street' });
   await request('PUT', `${path}/invoices/${ben.number}/delivery`, { method: 'deliver' });
   return { outbid, won, reserved };

@@ -32,11 +32,12 @@ async function finalBill({ operator, sale }, bidder) {
 }
 
 test('the room takes a lot at a phone’s amount, and is quicker than a slow phone', async (t) => {
-  const room = await LiveRoom.open(t, browser(), server(), [{ name: 'Clock' }], WITH_PREMIUM);
+  const room = await LiveRoom.open(t, browser(), server(), [{ name: 'Clock' }, { name: 'Vase' }], WITH_PREMIUM);
   const rita = await room.seat('Rita', '77');
   const clerk = await room.console();
   const wall = await projectorOf(room, clerk);
   const ann = await room.phone('Ann');
+  const bystander = await room.phone('Bob');
   const slow = await slowPhone(t, room, 'Cy');
   await clerk.type('n');
   await clerk.typeAhead(' ', async () => {
@@ -54,9 +55,10 @@ test('the room takes a lot at a phone’s amount, and is quicker than a slow pho
   await clerk.type('ww');
   await wall.expect('board', /Clock.*£110.*£120.*In the room.*Last call/s);
   await clerk.type('s77\n');
-  await ann.expect('main', /Sold in the room for £110/);
-  await clerk.type('n');
-  assert.equal(await finalBill(room, rita), 121);
+  await bystander.expect('main', /Sold in the room for £110/);
+  await clerk.type('n s77\nn');
+  assert.equal(await finalBill(room, rita), 231);
+  await expectText(wall.page.locator('.screen-raised'), /£210/);
   room.expectNoProblems();
 });
 

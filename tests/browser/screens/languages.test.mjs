@@ -52,9 +52,9 @@ function textsOnPage() {
 }
 
 // Returns a line for each text on the page that has a wrong word.
-async function wrongWordsOn(page, { ownTexts }, isWrong) {
+async function wrongWordsOn(page, { ownTexts }, isForPhones, isWrong) {
   const written = await page.evaluate(textsOnPage);
-  assert.ok(written.length > 1, written.join());
+  assert.ok(written.length > (isForPhones ? 5 : 1), written.join());
   const longestFirst = [...ownTexts].sort((a, b) => b.length - a.length);
   return written.flatMap((text) => {
     const rest = longestFirst.reduce((left, own) => left.replaceAll(own, ''), text);
@@ -143,7 +143,7 @@ test('a German page has no English word, serious problem or cut text', async (t)
     await page.route('**/api/transactions', (route) => route.fulfill({ json: TRANSACTIONS }));
   });
   await visitAll(t, viewer, async ({ page }, isForPhones) => {
-    const englishWords = () => wrongWordsOn(page, house, (word) => english.has(word));
+    const englishWords = () => wrongWordsOn(page, house, isForPhones, (word) => english.has(word));
     if (isForPhones) await page.setViewportSize(LAPTOP);
     const problems = [...await englishWords(), ...await faultsOn(page)];
     if (!isForPhones) return problems;
@@ -194,7 +194,7 @@ test('a language that is added as files has no untranslated or cut text', async 
   });
   await visitAll(t, viewer, async ({ page }, isForPhones) => [
     ...isForPhones ? await faultsOnPhone(page, [16]) : [],
-    ...await wrongWordsOn(page, house, (word) => /^[a-z]{3,}$/.test(word)),
+    ...await wrongWordsOn(page, house, isForPhones, (word) => /^[a-z]{3,}$/.test(word)),
   ]);
   assert.deepEqual(house.problems, []);
 });
