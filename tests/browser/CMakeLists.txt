@@ -3,7 +3,13 @@ gavel_npm_packages(browser_packages browser)
 
 # Further arguments are environment variables.
 function(gavel_browser_test name files)
-  gavel_test(${name} COMMAND ${NODE_PROGRAM} --test ${files}
+  # Without its optimizing compilers, and with fewer garbage collections, Node.js needs a third less
+  # processor time for a test, unless the test itself computes much.
+  set(options --no-opt --liftoff-only --min-semi-space-size=32)
+  if(name MATCHES "^browser_(components|images|server_rules|sheet_people|sheets)$")
+    set(options)
+  endif()
+  gavel_test(${name} COMMAND ${NODE_PROGRAM} ${options} ${files}
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set(environment GAVEL_BIN=$<TARGET_FILE:gavel> CHROMIUM_BIN=${CHROMIUM} ${ARGN})
   set_tests_properties(${name} PROPERTIES
@@ -26,7 +32,7 @@ foreach(file ${browser_tests})
 endforeach()
 
 # Again the files that reach screens which are not in the catalogue, and now those are inspected.
-gavel_browser_test(browser_inspected_flows "--test-concurrency=2;${inspecting_files}" GAVEL_TEST_SCREENS=1)
+gavel_browser_test(browser_inspected_flows "--test;--test-concurrency=2;${inspecting_files}" GAVEL_TEST_SCREENS=1)
 set_tests_properties(browser_inspected_flows PROPERTIES RUN_SERIAL ON TIMEOUT 3600)
 
 # restic runs at a low priority, so this test needs a share of the processors for itself.

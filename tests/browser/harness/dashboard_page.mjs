@@ -18,13 +18,17 @@ const { chromium } = createRequire(import.meta.url)('playwright-core');
 // The headless shell needs half the processor time.
 const BROWSERS = ['/usr/bin/chromium-headless-shell', '/usr/bin/chromium'];
 const DESKTOP = { width: 1440, height: 900 };
+// ctest runs Node.js without its optimizing compilers, which cost a short test more than they save. Chromium
+// then does the same. Benchmarks run without that option.
+const THRIFTY = process.execArgv.includes('--no-opt')
+  ? ['--js-flags=--no-maglev --no-turbofan', '--in-process-gpu'] : [];
 
 export const CHROMIUM = process.env.CHROMIUM_BIN ?? BROWSERS.find(existsSync);
 
 export function launchBrowser(executablePath = CHROMIUM) {
   return chromium.launch({
     executablePath,
-    args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking', '--no-first-run'],
+    args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking', '--no-first-run', ...THRIFTY],
   });
 }
 

@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 // GAVEL_TEST_SLOW=4 makes every limit four times as long.
 export const SLOWNESS = Number(process.env.GAVEL_TEST_SLOW ?? 1);
 export const WITHIN_MS = 10_000 * SLOWNESS;
-const POLL_MS = [20, 200]; // longer the longer the check fails
+const POLL_MS = [30, 200]; // longer the longer the check fails
 
 export async function eventually(check, withinMs = WITHIN_MS) {
   const begin = Date.now();
@@ -16,7 +16,7 @@ export async function eventually(check, withinMs = WITHIN_MS) {
     } catch (error) {
       if (Date.now() >= begin + withinMs) throw error;
     }
-    await pause(Math.min(Math.max(POLL_MS[0], (Date.now() - begin) / 10), POLL_MS[1]));
+    await pause(Math.min(Math.max(POLL_MS[0], (Date.now() - begin) / 5), POLL_MS[1]));
   }
 }
 
