@@ -32,7 +32,8 @@ class PlainBuild(unittest.TestCase):
              "debian:bookworm-slim", "sleep", "4h"], text=True).strip()
         self.addCleanup(subprocess.run, ["docker", "rm", "--force", self.container])
         with tempfile.TemporaryDirectory() as clone:
-            subprocess.run(["git", "clone", "--quiet", ROOT, clone], check=True)
+            # A local clone could borrow objects from a folder that the container does not have.
+            subprocess.run(["git", "clone", "--quiet", "--no-local", ROOT, clone], check=True)
             subprocess.run(["docker", "cp", f"{clone}/.", f"{self.container}:/gavel"], check=True)
 
     def shell(self, command, status=0):
