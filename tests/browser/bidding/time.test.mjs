@@ -117,10 +117,12 @@ scenario('near the end the time left changes its colour and label and shows tent
         const shown = await time.evaluate((box) => ({
           words: box.innerText.trim(),
           phase: box.dataset.phase,
+          isStale: box.closest('[data-stale="true"]') !== null,
           colour: getComputedStyle(box.querySelector('.time-left')).color,
         }));
         assert.match(shown.words, words);
         assert.equal(shown.phase, phase);
+        assert.ok(!shown.isStale, 'after the jump of its clock, the page is grey until it has reconnected');
         return shown.colour;
       }));
     }
