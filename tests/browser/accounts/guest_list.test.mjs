@@ -72,8 +72,7 @@ scenario('many guests get paddles, slips and invitations at once', async (room, 
   await desk.press(words.invite);
   await desk.shows('dialog', 'Invite 1 guest', '2 guests have no e-mail address');
   await desk.confirm(words.invite);
-  await eventually(async () => assert.match(
-    String(await mails.texts('zoe@example.org')), /Your paddle is 3/), 40_000 * SLOWNESS);
+  await mails.match('zoe@example.org', /Your paddle is 3/, 40_000 * SLOWNESS);
 
   await desk.fill({ search: 'zoe@' });
   await expectCount(desk.part('.guest-table tbody tr'), 1);
@@ -114,8 +113,7 @@ scenario('an operator corrects an address, and mails follow the guest’s langua
   await stored;
   await room.api('POST', `invoices/${ann.number}/lines`, { kind: 'donation', amount: 50 });
   await room.api('POST', `invoices/${ann.number}/payments`, { amount: 50, method: 'cash' });
-  await eventually(() => assert.match(String(mails.texts('ann@example.org')), /Reçu/i),
-    40_000 * SLOWNESS);
+  await mails.match('ann@example.org', /Reçu/i, 40_000 * SLOWNESS);
   assert.equal(mails.subjects('anne@example.org').length, 1);
 }, { withMail: true });
 

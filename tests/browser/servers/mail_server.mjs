@@ -71,13 +71,13 @@ export class MailServer {
   }
 
   // Waits for a mail whose text has the pattern, and returns the match. Mails arrive in any order.
-  match(address, pattern) {
+  match(address, pattern, withinMs) {
     return eventually(() => {
       const texts = this.texts(address);
       const found = texts.findLast((text) => pattern.test(text));
       if (found === undefined) throw new Error(`no mail to ${address} has ${pattern}: ${texts.join('\n')}`);
       return pattern.exec(found);
-    });
+    }, withinMs);
   }
 
   // The address behind "#" of a link in a mail: `#/in/…`, or `#/unsubscribe/…`. subject: the
