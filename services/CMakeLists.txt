@@ -41,7 +41,8 @@ gavel_library(gavel_auction MIXED FOLDER auction/api auction/api/invoices auctio
   auction/api/guests auction/api/seats
   auction/api/cards auction/api/codes LINKS gavel_auction_cards gavel_zones)
 
-gavel_library(gavel_accounts LIGHT FOLDER accounts accounts/release_0_2
+gavel_library(gavel_accounts LIGHT FOLDER accounts accounts/sign_in accounts/delivery accounts/mails
+  accounts/records accounts/release_0_2
   LINKS gavel_contract gavel_mail gavel_web gavel_zones)
 gavel_library(gavel_bidding NORMAL FOLDER bidding LINKS gavel_contract)
 gavel_library(gavel_history NORMAL FOLDER history LINKS gavel_contract)
@@ -54,8 +55,8 @@ endforeach()
 list(TRANSFORM listed_services PREPEND gavel_)
 
 gavel_embed(gavel_documentation gavel::gateway ${CMAKE_CURRENT_SOURCE_DIR}/gateway docs/*)
-gavel_library(gavel_gateway MIXED FOLDER gateway gateway/routes gateway/accounts gateway/stream
-  gateway/health
+gavel_library(gavel_gateway MIXED FOLDER gateway gateway/lots gateway/house gateway/accounts gateway/health
+  gateway/stream gateway/routes gateway/requests gateway/backend
   LINKS gavel_contract gavel_documentation PkgConfig::webp PkgConfig::turbojpeg)
 
 # Only these four libraries put folders together.
@@ -67,8 +68,8 @@ gavel_library(gavel_node LIGHT FOLDER node
 gavel_library(gavel_compatibility LIGHT FOLDER compatibility compatibility/release_0_1
   LINKS gavel_auction gavel_raft_driver)
 gavel_embed(gavel_catalogue gavel::demo ${PROJECT_SOURCE_DIR}/evaluation/catalogue *)
-gavel_library(gavel_runner LIGHT FOLDER runner runner/setup runner/backups runner/package
-  runner/house runner/off_site runner/restore runner/volumes
+gavel_library(gavel_runner LIGHT FOLDER runner runner/commands runner/package setup
+  settings settings/house backup/schedule backup/off_site backup/restore backup/volumes
   LINKS gavel_catalogue gavel_compatibility
         gavel_node gavel_accounts gavel_bidding gavel_history ${listed_services} gavel_frontend)
 target_compile_definitions(gavel_runner PUBLIC GAVEL_VERSION="${PROJECT_VERSION}")

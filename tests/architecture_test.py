@@ -72,7 +72,7 @@ LIBRARY_HOMES = (
     (re.compile(r"libpq-fe\.h"), ("common/postgres/",)),
     (re.compile(r"openssl/.*"), ("common/base/crypto.cpp", "common/base/seal.cpp", "common/web/",
                                  "common/base/signature.cpp", "common/http/tls/", "tests/",
-                                 "services/accounts/passkeys.cpp", "evaluation/load.cpp")),
+                                 "services/accounts/sign_in/passkeys.cpp", "evaluation/load.cpp")),
     (re.compile(r"prometheus/.*"), ("common/metrics/",)),
     (re.compile(r"sqlite3(ext)?\.h"), ("common/storage/", "tests/")),  # tests make its disk fail
     (re.compile(r"unicode/.*"), ("common/texts/",)),
@@ -100,15 +100,15 @@ MACHINE_HOMES = (
     # Reads the dashboard's files once.
     "common/http/static_files",
     # The command line.
-    "services/runner/main.cpp", "services/runner/settings.cpp", "services/backup/stored_log.cpp",
+    "services/runner/main.cpp", "services/settings/settings.cpp", "services/backup/stored_log.cpp",
     # Signals, limits and the service manager.
     "services/runner/machine.cpp",
     # Checks the network for `gavel publish`.
     "services/runner/package/",
     # The time limits of other programs, which the simulator never runs.
-    "services/runner/programs.cpp", "services/runner/off_site/restic.cpp",
+    "services/runner/programs.cpp", "services/backup/off_site/restic.cpp",
     # The countdown of a question in a terminal.
-    "services/runner/restore/terminal.cpp",
+    "services/backup/restore/terminal.cpp",
 )
 
 # Where a raw `new` is right: path and the text that follows `new`.

@@ -10,7 +10,7 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
-#include "services/accounts/route_needs.h"
+#include "services/accounts/records/route_needs.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 

@@ -10,7 +10,7 @@
 
 #include "common/http/client/service_client.h"
 #include "common/runtime/lifetime.h"
-#include "services/accounts/accounts_store.h"
+#include "services/accounts/records/accounts_store.h"
 
 namespace gavel::accounts {
 

@@ -7,8 +7,8 @@
 #include "common/http/headers.h"
 #include "common/http/tracing/trace.h"
 #include "services/contract/limits.h"
-#include "services/gateway/routes/answer_links.h"
-#include "services/gateway/routes/route_table.h"
+#include "services/gateway/requests/answer_links.h"
+#include "services/gateway/route_table.h"
 
 namespace gavel::gateway {
 namespace {

@@ -21,7 +21,7 @@
 #include "services/auction/house/auction_house.h"
 #include "services/backup/backup_handler.h"
 #include "services/contract/account.h"
-#include "services/gateway/status.h"
+#include "services/gateway/health/status.h"
 #include "services/node/cluster_agreement.h"
 #include "services/node/event_publisher.h"
 #include "services/node/ledger_publisher.h"

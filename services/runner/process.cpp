@@ -15,12 +15,12 @@
 #include "services/compatibility/bidder_tokens.h"
 #include "services/compatibility/release_0_1/raft_messages.h"
 #include "services/contract/mail_texts.h"
-#include "services/gateway/routes/route_table.h"
-#include "services/runner/house/house_settings.h"
-#include "services/runner/house/saved_setup.h"
+#include "services/gateway/route_table.h"
 #include "services/runner/machine.h"
-#include "services/runner/setup/setup_agent.h"
-#include "services/runner/setup/setup_service.h"
+#include "services/settings/house/house_settings.h"
+#include "services/settings/house/saved_setup.h"
+#include "services/setup/setup_agent.h"
+#include "services/setup/setup_service.h"
 
 namespace gavel {
 namespace {

@@ -28,7 +28,7 @@
 #include "services/runner/leader_wait.h"
 #include "services/runner/metrics_handler.h"
 #include "services/runner/service_table.h"
-#include "services/runner/settings.h"
+#include "services/settings/settings.h"
 
 namespace gavel {
 

@@ -5,11 +5,11 @@
 #include <vector>
 
 #include "common/mail/mail_connection.h"
-#include "services/runner/house/house_settings.h"
 #include "services/runner/process.h"
-#include "services/runner/setup/addresses.h"
-#include "services/runner/setup/setup_agent.h"
-#include "services/runner/setup/setup_service.h"
+#include "services/settings/house/house_settings.h"
+#include "services/setup/addresses.h"
+#include "services/setup/setup_agent.h"
+#include "services/setup/setup_service.h"
 
 namespace gavel {
 

@@ -21,7 +21,7 @@
 #include <utility>
 
 #include "common/runtime/file_descriptor.h"
-#include "services/runner/setup/limits.h"
+#include "services/setup/limits.h"
 
 namespace gavel {
 namespace {

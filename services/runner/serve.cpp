@@ -16,17 +16,17 @@
 #include "common/http/tls/cluster_tls.h"
 #include "common/http/tls/limits.h"
 #include "common/logging/logging.h"
+#include "services/backup/volumes/volume.h"
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/runner/free_memory.h"
-#include "services/runner/house/saved_setup.h"
 #include "services/runner/machine.h"
 #include "services/runner/process.h"
 #include "services/runner/programs.h"
-#include "services/runner/settings.h"
-#include "services/runner/setup/addresses.h"
-#include "services/runner/setup/limits.h"
-#include "services/runner/volumes/volume.h"
+#include "services/settings/house/saved_setup.h"
+#include "services/settings/settings.h"
+#include "services/setup/addresses.h"
+#include "services/setup/limits.h"
 
 namespace gavel {
 namespace {

@@ -7,7 +7,7 @@
 #include "services/backup/release_0_1/log.h"
 #include "services/node/auction_node.h"
 #include "services/notifier/notifier_service.h"
-#include "services/runner/settings.h"
+#include "services/settings/settings.h"
 
 namespace gavel {
 namespace {

@@ -1,4 +1,4 @@
-#include "services/accounts/accounts_store.h"
+#include "services/accounts/records/accounts_store.h"
 
 #include <doctest/doctest.h>
 

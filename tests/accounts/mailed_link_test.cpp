@@ -1,4 +1,4 @@
-#include "services/accounts/mailed_link.h"
+#include "services/accounts/records/mailed_link.h"
 
 #include <doctest/doctest.h>
 

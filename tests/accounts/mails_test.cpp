@@ -1,4 +1,4 @@
-#include "services/accounts/mails.h"
+#include "services/accounts/mails/mails.h"
 
 #include <doctest/doctest.h>
 
@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "common/base/json.h"
-#include "services/accounts/event_mails.h"
+#include "services/accounts/mails/event_mails.h"
 
 namespace gavel::accounts {
 namespace {

@@ -1,4 +1,4 @@
-#include "services/accounts/provider.h"
+#include "services/accounts/sign_in/provider.h"
 
 #include <doctest/doctest.h>
 

@@ -8,9 +8,9 @@
 #include "common/base/json.h"
 #include "services/auction/house/search_text.h"
 #include "services/auction/json/create_input.h"
-#include "services/auction/json/input_fields.h"
 #include "services/auction/json/public_auction.h"
 #include "services/auction/json/sale_input.h"
+#include "services/contract/fields.h"
 #include "tests/auction/sale_commands.h"
 
 // These tests follow the list of fields, so they cover a new field without a change.

@@ -1,7 +1,7 @@
 // Any text as a mailed link, and as the content of one. No text is a link unless it was sealed; a
 // link is read as it was written; and no other text stands for the same link.
 
-#include "services/accounts/mailed_link.h"
+#include "services/accounts/records/mailed_link.h"
 
 #include <cstddef>
 #include <cstdint>

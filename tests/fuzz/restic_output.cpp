@@ -6,9 +6,9 @@
 #include <cstdint>
 #include <string>
 
-#include "services/runner/off_site/off_site_error.h"
-#include "services/runner/off_site/retention.h"
-#include "services/runner/off_site/snapshots.h"
+#include "services/backup/off_site/off_site_error.h"
+#include "services/backup/off_site/retention.h"
+#include "services/backup/off_site/snapshots.h"
 #include "tests/fuzz/require.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -1,7 +1,7 @@
 // Any text as a file of settings. It is read or refused with a message, and its line ends and a
 // byte order mark change nothing.
 
-#include "services/runner/settings_file.h"
+#include "services/settings/settings_file.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "services/runner/settings.h"
+#include "services/settings/settings.h"
 #include "tests/fuzz/require.h"
 
 namespace {

@@ -1,4 +1,4 @@
-#include "services/gateway/auctions_view.h"
+#include "services/gateway/backend/auctions_view.h"
 
 #include <doctest/doctest.h>
 

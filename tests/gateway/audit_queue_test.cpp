@@ -8,7 +8,7 @@
 #include "common/http/caller.h"
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/audit_values.h"
-#include "services/gateway/routes/route_table.h"
+#include "services/gateway/route_table.h"
 #include "tests/support/fake_service_client.h"
 #include "tests/support/manual_scheduler.h"
 

@@ -13,7 +13,7 @@
 #include "services/contract/limits.h"
 #include "services/gateway/gateway_service.h"
 #include "services/gateway/health/limits.h"
-#include "services/gateway/status.h"
+#include "services/gateway/health/status.h"
 #include "tests/support/fake_service_client.h"
 #include "tests/support/manual_scheduler.h"
 #include "tests/support/recorded_answer.h"

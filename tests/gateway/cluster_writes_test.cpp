@@ -15,7 +15,7 @@
 #include "common/limits.h"
 #include "services/auction/auction_service.h"
 #include "services/bidding/bidding_service.h"
-#include "services/gateway/write_path.h"
+#include "services/gateway/backend/write_path.h"
 #include "tests/support/manual_scheduler.h"
 #include "tests/support/test_host.h"
 

@@ -3,8 +3,8 @@
 #include <string>
 
 #include "common/base/json.h"
-#include "services/gateway/go_dialect_handler.h"
-#include "services/gateway/routes/route_table.h"
+#include "services/gateway/lots/go_dialect_handler.h"
+#include "services/gateway/route_table.h"
 #include "tests/gateway/platform.h"
 #include "tests/support/fake_service_client.h"
 #include "tests/support/manual_scheduler.h"

@@ -1,4 +1,4 @@
-#include "services/gateway/images_api.h"
+#include "services/gateway/lots/images_api.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "services/gateway/settlement_api.h"
+#include "services/gateway/house/settlement_api.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "services/gateway/write_path.h"
+#include "services/gateway/backend/write_path.h"
 
 #include <doctest/doctest.h>
 

@@ -8,7 +8,7 @@
 
 #include "common/base/json.h"
 #include "services/gateway/gateway_service.h"
-#include "services/gateway/routes/route_table.h"
+#include "services/gateway/route_table.h"
 #include "services/notifier/notifier_service.h"
 #include "tests/runner/tier.h"
 

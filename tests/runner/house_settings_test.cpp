@@ -5,10 +5,10 @@
 
 #include "common/base/json.h"
 #include "common/host/linux_host.h"
-#include "services/runner/house/opened_setup.h"
-#include "services/runner/house/sealed_secrets.h"
-#include "services/runner/setup/addresses.h"
-#include "services/runner/setup/setup_report.h"
+#include "services/settings/house/opened_setup.h"
+#include "services/settings/house/sealed_secrets.h"
+#include "services/setup/addresses.h"
+#include "services/setup/setup_report.h"
 
 namespace gavel {
 namespace {

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "common/runtime/retention_clock.h"
-#include "services/runner/off_site/retention.h"
+#include "services/backup/off_site/retention.h"
 
 namespace gavel::off_site {
 namespace {

@@ -4,11 +4,11 @@
 #include <string>
 
 #include "common/base/json.h"
-#include "services/runner/backups/backup_pace.h"
-#include "services/runner/backups/backup_record.h"
-#include "services/runner/house/opened_setup.h"
-#include "services/runner/setup/limits.h"
-#include "services/runner/setup/settings_change.h"
+#include "services/backup/schedule/backup_pace.h"
+#include "services/backup/schedule/backup_record.h"
+#include "services/settings/house/opened_setup.h"
+#include "services/setup/limits.h"
+#include "services/setup/settings_change.h"
 
 namespace gavel::schedule_tests {
 namespace {

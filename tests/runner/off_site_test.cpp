@@ -6,10 +6,10 @@
 
 #include "common/base/json.h"
 #include "services/backup/backup_folder.h"
-#include "services/runner/off_site/off_site_error.h"
-#include "services/runner/off_site/retention.h"
-#include "services/runner/off_site/snapshots.h"
-#include "services/runner/restore/retries.h"
+#include "services/backup/off_site/off_site_error.h"
+#include "services/backup/off_site/retention.h"
+#include "services/backup/off_site/snapshots.h"
+#include "services/backup/restore/retries.h"
 
 namespace gavel::off_site {
 namespace {

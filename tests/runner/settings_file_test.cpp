@@ -1,10 +1,10 @@
-#include "services/runner/settings_file.h"
+#include "services/settings/settings_file.h"
 
 #include <doctest/doctest.h>
 
 #include <string>
 
-#include "services/runner/settings.h"
+#include "services/settings/settings.h"
 
 namespace gavel {
 namespace {

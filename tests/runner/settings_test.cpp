@@ -1,4 +1,4 @@
-#include "services/runner/settings.h"
+#include "services/settings/settings.h"
 
 #include <doctest/doctest.h>
 

@@ -4,12 +4,12 @@
 
 #include "common/base/json.h"
 #include "common/http/response.h"
+#include "services/backup/schedule/backup_record.h"
 #include "services/gateway/accounts/credentials.h"
-#include "services/runner/backups/backup_record.h"
-#include "services/runner/house/saved_setup.h"
 #include "services/runner/package/system_files.h"
-#include "services/runner/setup/limits.h"
-#include "services/runner/setup/settings_change.h"
+#include "services/settings/house/saved_setup.h"
+#include "services/setup/limits.h"
+#include "services/setup/settings_change.h"
 
 namespace gavel {
 namespace {

@@ -44,7 +44,7 @@ USES = (
     ("frontend/static/app.js", "texts.lot.mising;", "unknown key lot.mising"),
     ("frontend/static/app.js", "texts.desk.title;", "desk.title needs staff_texts.js"),
     ("frontend/static/app.js", "texts.lot.number(7);", "lot.number gets none, but .* are id"),
-    ("services/accounts/mails.cpp", 'head.say("lot.wun");', "unknown key lot.wun"),
+    ("services/accounts/mails/mails.cpp", 'head.say("lot.wun");', "unknown key lot.wun"),
 )
 
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "common/http/json_request.h"
-#include "services/accounts/mailed_link.h"
+#include "services/accounts/records/mailed_link.h"
 #include "services/contract/account.h"
 #include "services/contract/stored_view.h"
 

@@ -4,7 +4,7 @@
 
 #include "common/http/invalid_field.h"
 #include "services/auction/book/command.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 #include "services/contract/names.h"
 
 namespace gavel::auction {

@@ -4,9 +4,9 @@
 
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
-#include "services/auction/json/input_fields.h"
 #include "services/auction/json/lot_fields.h"
 #include "services/auction/rules/broken_rule.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "common/base/currency.h"
-#include "services/auction/json/input_fields.h"
 #include "services/auction/rules/invoice_sums.h"
+#include "services/contract/fields.h"
 
 // Fees, percentages and sums in requests and responses. The functions `read_…` throw HTTPError 400,
 // which names the field.

@@ -6,7 +6,7 @@
 
 #include "common/http/invalid_field.h"
 #include "services/auction/book/live_engine.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 
 namespace gavel::auction {
 namespace {

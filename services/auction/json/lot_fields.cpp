@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "services/auction/json/fees_json.h"
-#include "services/auction/json/input_fields.h"
 #include "services/auction/json/lot_values.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 

@@ -8,11 +8,13 @@
 #include "common/base/json_writer.h"
 #include "services/auction/book/command.h"
 
+namespace gavel {
+struct Field;
+}
+
 // The single list of a lot's fields. It drives the parsing of creates and edits, the check for
 // unknown fields, the details in responses, and the search.
 namespace gavel::auction {
-
-struct Field;  // input_fields.h
 
 inline constexpr auto reversed_estimates_message = "estimate_low must not be above estimate_high";
 

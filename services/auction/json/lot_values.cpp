@@ -2,7 +2,7 @@
 
 #include "common/base/json.h"
 #include "common/base/json_writer.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 #include "services/contract/limits.h"
 #include "services/contract/names.h"
 

@@ -6,10 +6,12 @@
 
 #include "services/auction/book/lot.h"
 
+namespace gavel {
+struct Field;
+}
+
 // The values of a lot's fields (lot_fields.h). The functions `read_…` throw HTTPError 400.
 namespace gavel::auction {
-
-struct Field;  // input_fields.h
 
 Increments read_increments(const Field& field);
 SoftClose read_soft_close(const Field& field);

@@ -7,8 +7,8 @@
 #include "common/http/invalid_field.h"
 #include "common/texts/html.h"
 #include "services/auction/json/fees_json.h"
-#include "services/auction/json/input_fields.h"
 #include "services/auction/json/lot_values.h"
+#include "services/contract/fields.h"
 
 namespace gavel::auction {
 namespace {

@@ -8,11 +8,13 @@
 #include "common/base/json_writer.h"
 #include "services/auction/book/command.h"
 
+namespace gavel {
+struct Field;
+}
+
 // A sale's sponsors and screen in requests and responses. The functions `read_…` throw
 // HTTPError 400.
 namespace gavel::auction {
-
-struct Field;  // input_fields.h
 
 std::vector<Sponsor> read_sponsors(const Field& field);
 ScreenChoice read_screen(const nlohmann::json& object);

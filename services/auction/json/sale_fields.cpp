@@ -15,9 +15,9 @@
 #include "services/auction/json/account_fields.h"
 #include "services/auction/json/create_input.h"
 #include "services/auction/json/fees_json.h"
-#include "services/auction/json/input_fields.h"
 #include "services/auction/json/lot_values.h"
 #include "services/auction/json/presentation_json.h"
+#include "services/contract/fields.h"
 #include "services/contract/limits.h"
 #include "services/contract/names.h"
 

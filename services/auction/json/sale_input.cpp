@@ -6,8 +6,8 @@
 #include "common/base/json.h"
 #include "common/http/invalid_field.h"
 #include "services/auction/json/create_input.h"
-#include "services/auction/json/input_fields.h"
 #include "services/auction/json/lot_fields.h"
+#include "services/contract/fields.h"
 
 namespace gavel::auction {
 namespace {

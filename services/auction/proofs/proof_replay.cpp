@@ -8,11 +8,11 @@
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/json/create_input.h"
-#include "services/auction/json/input_fields.h"
 #include "services/auction/json/live_json.h"
 #include "services/auction/json/sale_input.h"
 #include "services/auction/proofs/hidden_maximums.h"
 #include "services/auction/proofs/proof_check.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 

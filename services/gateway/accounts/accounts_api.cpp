@@ -17,12 +17,12 @@
 #include "services/contract/limits.h"
 #include "services/contract/mail_texts.h"
 #include "services/contract/person.h"
-#include "services/gateway/accounts/account_requests.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/gateway/accounts/deadline.h"
-#include "services/gateway/routes/answer_links.h"
-#include "services/gateway/routes/attempt.h"
-#include "services/gateway/routes/request_parts.h"
+#include "services/gateway/requests/account_requests.h"
+#include "services/gateway/requests/answer_links.h"
+#include "services/gateway/requests/attempt.h"
+#include "services/gateway/requests/request_parts.h"
 
 namespace gavel::gateway {
 namespace {

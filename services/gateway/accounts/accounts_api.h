@@ -13,10 +13,10 @@
 #include "common/http/json_request.h"
 #include "common/runtime/lifetime.h"
 #include "services/contract/account.h"
-#include "services/gateway/accounts/account_lookup.h"
 #include "services/gateway/accounts/operator_link.h"
 #include "services/gateway/accounts/setup_sessions.h"
-#include "services/gateway/write_path.h"
+#include "services/gateway/backend/write_path.h"
+#include "services/gateway/requests/account_lookup.h"
 
 namespace gavel::gateway {
 

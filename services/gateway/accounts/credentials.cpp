@@ -13,7 +13,7 @@
 #include "common/http/caller.h"
 #include "common/http/piece_stream.h"
 #include "services/contract/limits.h"
-#include "services/gateway/routes/attempt.h"
+#include "services/gateway/requests/attempt.h"
 
 namespace gavel::gateway {
 namespace {

@@ -13,9 +13,9 @@
 #include "common/http/url.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
-#include "services/gateway/accounts/account_requests.h"
 #include "services/gateway/accounts/credentials.h"
-#include "services/gateway/routes/attempt.h"
+#include "services/gateway/requests/account_requests.h"
+#include "services/gateway/requests/attempt.h"
 
 namespace gavel::gateway {
 namespace {

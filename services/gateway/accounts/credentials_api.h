@@ -8,8 +8,8 @@
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
 #include "common/runtime/lifetime.h"
-#include "services/gateway/accounts/account_lookup.h"
-#include "services/gateway/write_path.h"
+#include "services/gateway/backend/write_path.h"
+#include "services/gateway/requests/account_lookup.h"
 
 namespace gavel::gateway {
 

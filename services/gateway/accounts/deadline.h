@@ -6,7 +6,7 @@
 
 #include "common/limits.h"
 #include "common/runtime/scheduler.h"
-#include "services/gateway/accounts/account_lookup.h"
+#include "services/gateway/requests/account_lookup.h"
 
 namespace gavel::gateway {
 

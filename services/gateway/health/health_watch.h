@@ -12,8 +12,8 @@
 #include "common/metrics/metrics_page.h"
 #include "common/runtime/lifetime.h"
 #include "services/gateway/health/health_events.h"
+#include "services/gateway/health/status.h"
 #include "services/gateway/health/verdict.h"
-#include "services/gateway/status.h"
 
 namespace gavel::gateway {
 

@@ -8,8 +8,8 @@
 #include "common/base/crypto.h"
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
-#include "services/gateway/routes/attempt.h"
-#include "services/gateway/routes/request_parts.h"
+#include "services/gateway/requests/attempt.h"
+#include "services/gateway/requests/request_parts.h"
 
 namespace gavel::gateway {
 namespace {

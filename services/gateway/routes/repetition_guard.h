@@ -10,9 +10,9 @@
 #include "common/host/host.h"
 #include "common/http/json_request.h"
 #include "common/runtime/lifetime.h"
-#include "services/gateway/accounts/account_lookup.h"
+#include "services/gateway/backend/write_path.h"
+#include "services/gateway/requests/account_lookup.h"
 #include "services/gateway/routes/route.h"
-#include "services/gateway/write_path.h"
 
 namespace gavel::gateway {
 

@@ -11,7 +11,7 @@
 
 #include "common/http/json_request_handler.h"
 #include "services/contract/account.h"
-#include "services/gateway/accounts/account_lookup.h"
+#include "services/gateway/requests/account_lookup.h"
 
 // The parts of a row of the route table (route_table.cpp).
 

@@ -6,7 +6,7 @@
 #include "common/runtime/lifetime.h"
 #include "services/contract/account.h"
 #include "services/contract/api/operation.h"
-#include "services/gateway/accounts/account_lookup.h"
+#include "services/gateway/requests/account_lookup.h"
 #include "services/gateway/routes/repetition_guard.h"
 #include "services/gateway/routes/route.h"
 

@@ -16,7 +16,7 @@
 #include "common/runtime/lifetime.h"
 #include "services/contract/account.h"
 #include "services/contract/limits.h"
-#include "services/gateway/auctions_view.h"
+#include "services/gateway/backend/auctions_view.h"
 #include "services/gateway/stream/lot_streams.h"
 #include "services/gateway/stream/stream_text.h"
 #include "services/gateway/stream/stream_window.h"

@@ -17,7 +17,7 @@
 #include "common/http/server/client_limits.h"
 #include "common/runtime/lifetime.h"
 #include "services/contract/notice.h"
-#include "services/gateway/auctions_view.h"
+#include "services/gateway/backend/auctions_view.h"
 #include "services/gateway/stream/lot_viewer.h"
 #include "services/gateway/stream/merged_accounts.h"
 #include "services/gateway/stream/stream_text.h"

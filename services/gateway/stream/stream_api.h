@@ -4,8 +4,8 @@
 #include "common/http/response.h"
 #include "common/runtime/lifetime.h"
 #include "services/contract/account.h"
-#include "services/gateway/accounts/account_lookup.h"
-#include "services/gateway/auctions_view.h"
+#include "services/gateway/backend/auctions_view.h"
+#include "services/gateway/requests/account_lookup.h"
 #include "services/gateway/stream/event_hub.h"
 
 namespace gavel::gateway {

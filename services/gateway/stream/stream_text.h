@@ -14,7 +14,7 @@
 #include "services/contract/auction_document.h"
 #include "services/contract/event.h"
 #include "services/contract/notice.h"
-#include "services/gateway/auctions_view.h"
+#include "services/gateway/backend/auctions_view.h"
 #include "services/gateway/stream/stream_window.h"
 
 namespace gavel::gateway {

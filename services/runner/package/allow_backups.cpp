@@ -9,7 +9,7 @@
 
 #include "common/base/crypto.h"
 #include "common/storage/files.h"
-#include "services/runner/backups/backup_place.h"
+#include "services/backup/schedule/backup_place.h"
 #include "services/runner/package/system_files.h"
 #include "services/runner/programs.h"
 

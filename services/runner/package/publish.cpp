@@ -23,7 +23,7 @@
 #include "common/web/certificate_probe.h"
 #include "services/runner/package/system_files.h"
 #include "services/runner/programs.h"
-#include "services/runner/settings.h"
+#include "services/settings/settings.h"
 
 namespace gavel {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "common/base/json.h"
-#include "services/gateway/routes/route_table.h"
+#include "services/gateway/route_table.h"
 #include "tests/auction/images.h"
 #include "tests/gateway/fake_sink.h"
 #include "tests/gateway/platform.h"

@@ -1,4 +1,4 @@
-#include "services/gateway/routes/route_table.h"
+#include "services/gateway/route_table.h"
 
 #include <doctest/doctest.h>
 

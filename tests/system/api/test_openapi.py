@@ -69,7 +69,7 @@ UNANSWERED |= {"CardStatus.restore_waiting", "Sales.restore_waiting"}
 
 def served_routes() -> set[tuple[str, str]]:
     """The rows of the gateway's route table, and the route that every port has."""
-    source = (ROOT / "services/gateway/routes/route_table.cpp").read_text()
+    source = (ROOT / "services/gateway/route_table.cpp").read_text()
     found = re.findall(r'\{"([A-Z]+)",\s*"([^"]+)"', source)
     routes = {(method, re.sub(r"<(\w+)>", r"{\1}", path)) for method, path in found
               if not path.startswith("/docs")}  # a page for people

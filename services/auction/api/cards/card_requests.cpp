@@ -12,7 +12,7 @@
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/cards/stripe_amounts.h"
 #include "services/auction/cards/stripe_signature.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 
 namespace gavel::auction {
 namespace {

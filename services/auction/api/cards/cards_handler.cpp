@@ -9,7 +9,7 @@
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/decisions/restores.h"
 #include "services/auction/json/fees_json.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {

@@ -14,7 +14,7 @@
 #include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/cards/stripe_errors.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 #include "services/contract/list_page.h"
 
 namespace gavel::auction {

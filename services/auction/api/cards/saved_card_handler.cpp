@@ -7,7 +7,7 @@
 #include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/billing/cards/saving.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 
 namespace gavel::auction {
 namespace {

@@ -8,7 +8,7 @@
 #include "services/auction/cards/stripe_amounts.h"
 #include "services/auction/cards/stripe_calls.h"
 #include "services/auction/json/account_fields.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 
 namespace gavel::auction {
 namespace {

@@ -10,10 +10,13 @@
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/actions/card_actions.h"
 
+namespace gavel {
+class Fields;
+}
+
 // Saved cards, consents and charges as JSON. `person` is the record of the account.
 namespace gavel::auction {
 
-class Fields;
 class People;
 
 // Indexed by CardCharge::Status.

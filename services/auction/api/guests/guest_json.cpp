@@ -10,7 +10,7 @@
 #include "services/auction/api/seats/seat_view.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/json/account_fields.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 #include "services/contract/names.h"
 
 namespace gavel::auction {

@@ -6,7 +6,7 @@
 
 #include "common/base/currency.h"
 #include "services/auction/book/actions/ledger_actions.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 
 // Reads the optional members of a buyer's payment. Each function needs the payment's amount, and
 // throws HTTPError.

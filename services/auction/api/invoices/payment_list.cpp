@@ -14,7 +14,7 @@
 #include "common/base/text.h"
 #include "common/http/invalid_field.h"
 #include "services/auction/book/auction_book.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 #include "services/contract/list_page.h"
 
 namespace gavel::auction {

@@ -4,7 +4,7 @@
 #include "common/base/json_writer.h"
 #include "common/http/invalid_field.h"
 #include "services/auction/api/seats/seat_input.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 

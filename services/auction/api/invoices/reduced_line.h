@@ -4,10 +4,12 @@
 
 #include "services/auction/rules/invoice_sums.h"
 
+namespace gavel {
+class Fields;
+}
+
 // How requests and responses name the line that a discount or a refund reduces.
 namespace gavel::auction {
-
-class Fields;
 
 // Reads `line` with `quantity` and `seats`, or `auction_id` with `premium`. Throws HTTPError 400.
 ReducedLine read_reduced_line(const Fields& fields);

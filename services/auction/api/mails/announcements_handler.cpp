@@ -11,8 +11,8 @@
 #include "services/auction/api/submitter.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/guests/announcements.h"
-#include "services/auction/json/input_fields.h"
 #include "services/auction/json/lot_values.h"
+#include "services/contract/fields.h"
 
 namespace gavel::auction {
 namespace {

@@ -20,7 +20,7 @@
 #include "services/auction/attachments/people.h"
 #include "services/auction/json/account_fields.h"
 #include "services/auction/json/house_profile.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/list_page.h"

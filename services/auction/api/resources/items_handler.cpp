@@ -14,7 +14,7 @@
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/sums/purchases.h"
 #include "services/auction/json/fees_json.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/list_page.h"
 

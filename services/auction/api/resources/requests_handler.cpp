@@ -5,7 +5,7 @@
 #include "common/http/client/forwarding.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/resources/handlers.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 #include "services/contract/limits.h"
 
 namespace gavel::auction {

@@ -12,7 +12,7 @@
 #include "services/auction/api/reserve_warning.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/rules_engine.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/list_page.h"
 

@@ -5,9 +5,9 @@
 #include "common/zones/time_zone.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/resources/handlers.h"
-#include "services/auction/json/input_fields.h"
 #include "services/auction/json/presentation_json.h"
 #include "services/auction/json/sale_fields.h"
+#include "services/contract/fields.h"
 #include "services/contract/list_page.h"
 
 namespace gavel::auction {

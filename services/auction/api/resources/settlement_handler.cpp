@@ -7,8 +7,8 @@
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/settlements.h"
 #include "services/auction/book/rules_engine.h"
-#include "services/auction/json/input_fields.h"
 #include "services/auction/json/sale_input.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"
 

@@ -4,7 +4,7 @@
 
 #include "common/base/text.h"
 #include "services/auction/json/account_fields.h"
-#include "services/auction/json/input_fields.h"
+#include "services/contract/fields.h"
 #include "services/contract/names.h"
 
 namespace gavel::auction {

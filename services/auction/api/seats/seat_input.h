@@ -8,10 +8,12 @@
 
 #include "services/auction/book/actions/seat_actions.h"
 
+namespace gavel {
+struct Field;
+}
+
 // Reads the requests about seats. All functions throw HTTPError 400.
 namespace gavel::auction {
-
-struct Field;
 
 // The part of a seat's change that must stay out of the log. Values that are absent stay, and ""
 // removes one.

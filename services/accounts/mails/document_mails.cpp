@@ -1,0 +1,299 @@
+// The mails about invoices, gift receipts and parcels (mails.h).
+
+#include <algorithm>
+#include <cmath>
+#include <nlohmann/json.hpp>
+
+#include "common/base/currency.h"
+#include "common/base/json.h"
+#include "common/zones/time_zone.h"
+#include "services/accounts/mails/mails.h"
+#include "services/contract/input.h"
+#include "services/contract/names.h"
+
+namespace gavel::accounts {
+namespace {
+
+std::string sum_text(const Letterhead& head, const nlohmann::json& invoice,
+                     const nlohmann::json& sum) {
+    const double value = sum;
+    const std::string code = invoice.at("currency");
+    const auto step =
+        static_cast<double>(find_currency(code).value_or(Currency()).smallest_units());
+    constexpr double most_units = 9e18;
+    const double steps = std::round(std::abs(value) * Money::units_per_whole / step);
+    const std::int64_t units = static_cast<std::int64_t>(std::min(steps, most_units / step)) *
+                               static_cast<std::int64_t>(step);
+    return head.amount({value < 0 ? -units : units}, code);
+}
+
+// Describes a line of an invoice, without its amount.
+std::string line_text(const Letterhead& head, const nlohmann::json& line) {
+    const std::string kind = line.at("kind");
+    const std::string number = text_member(line, "lot_number");
+    const std::string text = line.contains("text") ? ", " + text_member(line, "text") : "";
+    if (kind == "hammer") {
+        return head.say("line.hammer",
+                        {{"number", number}, {"name", normalize_name(line.at("name"))}}) +
+               text;
+    }
+    if (kind == "premium") return head.say("line.premium", {{"number", number}}) + text;
+    return head.say("line.kind", {{"kind", kind}}) + text;
+}
+
+std::string document_title(const Letterhead& head, const nlohmann::json& document) {
+    return head.say(
+        document.at("kind") == "credit_note" ? "document.creditNote" : "document.invoice",
+        {{"number", json_text(document.at("number"))}});
+}
+
+// The auction service supplies the dates of a document as calendar days, so no time zone is needed
+// here.
+std::string day_text(const Letterhead& head, const nlohmann::json& object, const char* member) {
+    return format_day(head.locale, text_member(object, member));
+}
+
+// own_line() and fact_line() return "" for an empty value.
+std::string own_line(const std::string& value) {
+    return value.empty() ? "" : value + '\n';
+}
+
+std::string fact_line(const Letterhead& head, const char* key, const std::string& value) {
+    return value.empty() ? "" : head.say(key, {{"value", value}}) + '\n';
+}
+
+std::string party_text(const Letterhead& head, const nlohmann::json& party) {
+    return own_line(normalize_name(text_member(party, "name"))) +
+           own_line(text_member(party, "address")) +
+           fact_line(head, "fact.taxNumber", text_member(party, "tax_number"));
+}
+
+std::string document_head(const Letterhead& head, const nlohmann::json& invoice,
+                          const nlohmann::json& document) {
+    const std::string from = day_text(head, document, "supplied_from");
+    const std::string until = day_text(head, document, "supplied_until");
+    // A node of an earlier release has no `date` and `sale_name` in a document.
+    const std::string date = document.value(
+        "date",
+        local_time_text(document.at("issued_at").get<std::int64_t>(), head.time_zone, "%Y-%m-%d"));
+    std::string text = document_title(head, document) + ", " +
+                       document.value("sale_name", text_member(invoice, "sale_name")) + ", " +
+                       format_day(head.locale, date) + '\n';
+    const std::string purpose = text_member(document, "purpose");
+    const char* const relation = purpose == "cancellation"  ? "document.cancels"
+                                 : purpose == "replacement" ? "document.replaces"
+                                                            : "document.amends";
+    for (const auto& earlier : document.value("amends", nlohmann::json::array())) {
+        text += own_line(head.say(relation, {{"document", document_title(head, earlier)},
+                                             {"day", day_text(head, earlier, "date")}}));
+    }
+    text += fact_line(head, "fact.supplied", from == until ? from : from + " – " + until) + '\n';
+    const std::string house = party_text(head, document.at("house"));
+    if (!house.empty()) text += head.say("document.from") + '\n' + house + '\n';
+    return text + head.say("document.to") + '\n' + party_text(head, document) +
+           fact_line(head, "fact.paddle", text_member(document, "paddle")) +
+           fact_line(head, "fact.customer", text_member(invoice, "bidder"));
+}
+
+std::string charges_text(const Letterhead& head, const nlohmann::json& invoice,
+                         const nlohmann::json& document) {
+    const auto sum = [&](const nlohmann::json& of) { return sum_text(head, invoice, of); };
+    const nlohmann::json& lines = document.at("lines");
+    const bool has_tax = std::any_of(lines.begin(), lines.end(),
+                                     [](const auto& line) { return line.at("tax_percent") != 0; });
+    std::string text;
+    for (const auto& line : lines) {
+        std::string what = line_text(head, line);
+        if (line.value("quantity", 1) > 1) {
+            what =
+                head.say("line.unitPrice", {{"line", what}, {"price", sum(line.at("unit_price"))}});
+        }
+        text +=
+            own_line(head.say(has_tax ? "line.taxedAmount" : "line.amount",
+                              {{"line", what},
+                               {"amount", sum(line.at("amount"))},
+                               {"percent", format_number(head.locale, line.at("tax_percent"))}}));
+    }
+    for (const auto& rate : has_tax ? document.at("taxes") : nlohmann::json::array()) {
+        text += own_line(
+            head.say("document.tax", {{"percent", format_number(head.locale, rate.at("percent"))},
+                                      {"net", sum(rate.at("net"))},
+                                      {"tax", sum(rate.at("tax"))}}));
+    }
+    text += fact_line(head, "fact.total", sum(document.at("total")));
+    if (document.value("tax_exempt", false)) text += own_line(head.say("document.exempt"));
+    return text + own_line(text_member(document, "exemption"));
+}
+
+std::string invoice_text(const Letterhead& head, const nlohmann::json& invoice) {
+    const nlohmann::json& document = invoice.at("documents").back();
+    std::string text = document_head(head, invoice, document) + '\n' +
+                       charges_text(head, invoice, document) + '\n';
+    if (invoice.at("paid") != 0) {
+        text += fact_line(head, "fact.paid", sum_text(head, invoice, invoice.at("paid")));
+    }
+    text += fact_line(head, "fact.balance", sum_text(head, invoice, invoice.at("balance")));
+    if (invoice.at("balance") <= 0) return text;
+    text += fact_line(head, "fact.reference", text_member(invoice, "reference"));
+    const nlohmann::json payee = document.value("pay_to", nlohmann::json());
+    if (payee.is_null()) return text;
+    return text + fact_line(head, "fact.accountHolder", text_member(payee, "account_holder")) +
+           fact_line(head, "fact.iban", text_member(payee, "iban")) +
+           fact_line(head, "fact.bic", text_member(payee, "bic")) +
+           own_line(text_member(payee, "payment"));
+}
+
+// A receipt from before format 22 has no number.
+std::string receipt_title(const Letterhead& head, const nlohmann::json& receipt) {
+    const std::string number = text_member(receipt, "number");
+    return number.empty() ? head.say("receipt.unnumberedTitle")
+                          : head.say("receipt.title", {{"number", number}});
+}
+
+// IRS Publication 1771 requires a statement about goods and services, even if the donor received
+// nothing in return.
+std::string goods_text(const Letterhead& head, const nlohmann::json& receipt) {
+    if (!receipt.contains("goods_or_services")) return "";  // an earlier release omits it
+    return own_line(
+        head.say(receipt["goods_or_services"] == false ? "receipt.noGoods" : "receipt.goods"));
+}
+
+std::string gift_receipt_text(const Letterhead& head, const nlohmann::json& receipt) {
+    const auto sum = [&](const nlohmann::json& of) { return sum_text(head, receipt, of); };
+    std::string text = receipt_title(head, receipt) + ", " + text_member(receipt, "sale_name") +
+                       ", " + day_text(head, receipt, "date") + '\n';
+    for (const auto& earlier : receipt.value("replaces", nlohmann::json::array())) {
+        text += own_line(head.say("document.replaces", {{"document", receipt_title(head, earlier)},
+                                                        {"day", day_text(head, earlier, "date")}}));
+    }
+    text += fact_line(head, "fact.replacedBy", text_member(receipt, "replaced_by"));
+    text += '\n' + party_text(head, receipt.at("house")) + '\n' + party_text(head, receipt) + '\n';
+    if (receipt.at("lines").empty()) return text + own_line(head.say("receipt.noGift"));
+    for (const auto& line : receipt.at("lines")) {
+        const std::string day = day_text(head, line, "date");
+        const double value = line.at("value").is_null() ? 0 : line["value"].get<double>();
+        text +=
+            own_line(head.say(value > 0 ? "line.giftWithValue" : "line.gift",
+                              {{"line", (day.empty() ? "" : day + ", ") + line_text(head, line)},
+                               {"amount", sum(line.at("amount"))},
+                               {"value", sum(value)},
+                               {"gift", sum(line.at("gift"))}}));
+    }
+    if (receipt.at("discount") != 0)
+        text += fact_line(head, "fact.discount", sum(receipt["discount"]));
+    text += fact_line(head, "fact.gift", sum(receipt.at("gift")));
+    const std::string thanks = text_member(receipt, "text");
+    return text + (thanks.empty() ? "" : '\n' + thanks + '\n') + '\n' + goods_text(head, receipt);
+}
+
+// The first paragraph about a paper that has a `sale_name`.
+std::string thanks_text(const Letterhead& head, const nlohmann::json& paper, bool is_gift) {
+    return head.say(is_gift ? "thanks.giver" : "thanks.buyer",
+                    {{"sale", text_member(paper, "sale_name")}}) +
+           "\n\n";
+}
+
+}  // namespace
+
+MailButton invoices_button(const Letterhead& head, const std::string& link_secret) {
+    return {head.say("link.invoices"), head.say("button.invoices"), "in/purchases/" + link_secret};
+}
+
+Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& invoices,
+                   const std::string& link_secret, const std::string& unsubscribe_key) {
+    std::string text;
+    for (const auto& invoice : invoices) {
+        text += (text.empty() ? "" : "\n") + invoice_text(head, invoice);
+    }
+    text.insert(0, thanks_text(head, invoices.front(), false));
+    const std::string title = document_title(head, invoices.back().at("documents").back());
+    // No payment instructions are passed, because an invoice with an open balance already includes
+    // them.
+    return head.payment_mail(
+        head.say("subject.document", {{"document", title}, {"house", head.house}}), text, "",
+        invoices_button(head, link_secret), unsubscribe_key);
+}
+
+Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper,
+               const std::string& link_secret) {
+    const nlohmann::json& invoice = paper.at("invoice");
+    const nlohmann::json card = invoice.value("saved_card", nlohmann::json::object());
+    std::string reason;
+    for (const auto& charge : invoice.value("charges", nlohmann::json::array())) {
+        if (charge.at("status") == "failed") reason = text_member(charge, "reason");
+    }
+    const std::string amount = head.amount({paper.at("amount_units")}, invoice.at("currency"));
+    const std::string sale = text_member(invoice, "sale_name");
+    const std::string last4 = card.value("last4", "none");
+    const auto say = [&](const std::string& key) {
+        return head.say(key, {{"house", head.house},
+                              {"sale", sale},
+                              {"amount", amount},
+                              {"card", last4},
+                              {"reason", reason}});
+    };
+    const bool has_failed = kind == Notice::Kind::charge_failed;
+    const bool is_order = kind == Notice::Kind::order_paid;
+    std::string text = say(has_failed ? "card.failed"
+                           : is_order ? "card.orderPaid"
+                                      : "card.charged") +
+                       "\n\n";
+    if (has_failed && card.contains("problem")) text += say("card.saveAnother") + "\n\n";
+    if (is_order) {
+        bool is_gift = false;
+        for (const auto& line : invoice.at("lines")) {
+            if (line.value("order_id", "") == text_member(paper, "order")) {
+                text += own_line(text_member(line, "text"));
+                is_gift = line.at("kind") == "gift";
+            }
+        }
+        text.insert(0, thanks_text(head, invoice, is_gift));
+    } else {
+        text += charges_text(head, invoice, invoice) +
+                fact_line(head, "fact.balance", sum_text(head, invoice, invoice.at("balance")));
+    }
+    std::string subject = say(has_failed ? "card.failedSubject"
+                              : is_order ? "card.orderPaidSubject"
+                                         : "card.chargedSubject");
+    if (head.is_out_of_reach()) {
+        const std::string how = head.payment.empty() ? say("lot.askHowToPay") : head.payment;
+        return head.signed_mail(std::move(subject), text + (has_failed ? '\n' + how : ""));
+    }
+    MailButton button = invoices_button(head, link_secret);
+    if (has_failed) button = {head.say("link.pay"), head.say("button.pay"), button.place};
+    button.about = text + '\n' + button.about;
+    return head.button_mail(std::move(subject), button);
+}
+
+Mail parcel_mail(const Letterhead& head, const std::vector<nlohmann::json>& parcels,
+                 const std::string& link_secret, const std::string& unsubscribe_key) {
+    const nlohmann::json& parcel = parcels.front();
+    std::string text = thanks_text(head, parcel, false) +
+                       head.say("parcel.sent", {{"house", head.house},
+                                                {"sale", text_member(parcel, "sale_name")}}) +
+                       "\n\n";
+    for (nlohmann::json lot : parcel.at("lots")) {
+        lot["kind"] = "hammer";
+        text += own_line(line_text(head, lot));
+    }
+    const std::string tracking =
+        fact_line(head, "parcel.tracking", text_member(parcel, "tracking"));
+    if (!tracking.empty()) text += '\n' + tracking;
+    return head.payment_mail(head.say("parcel.subject", {{"house", head.house}}), text, "",
+                             invoices_button(head, link_secret), unsubscribe_key);
+}
+
+Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json>& receipts,
+                        const std::string& link_secret, const std::string& unsubscribe_key) {
+    std::string text;
+    for (const auto& receipt : receipts) {
+        text += (text.empty() ? "" : "\n") + gift_receipt_text(head, receipt);
+    }
+    if (receipts.front().at("gift") > 0) text.insert(0, thanks_text(head, receipts.front(), true));
+    const bool corrects = !receipts.back().value("replaces", nlohmann::json::array()).empty();
+    const char* const subject = corrects ? "subject.correctedGiftReceipt" : "subject.giftReceipt";
+    return head.payment_mail(head.say(subject, {{"house", head.house}}), text, "",
+                             invoices_button(head, link_secret), unsubscribe_key);
+}
+
+}  // namespace gavel::accounts

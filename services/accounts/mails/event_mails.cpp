@@ -1,0 +1,130 @@
+#include "services/accounts/mails/event_mails.h"
+
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "common/formats/calendar.h"
+#include "common/formats/qr_code.h"
+#include "services/accounts/mails/mails.h"
+#include "services/contract/input.h"
+#include "services/contract/names.h"
+#include "services/contract/sale_calendar.h"
+
+namespace gavel::accounts {
+namespace {
+
+// Composes one mail. Borrows its arguments.
+class EventMailWriter {
+  public:
+    EventMailWriter(const Letterhead& head, const EventLetter& letter)
+        : head_(head),
+          letter_(letter),
+          sale_name_(text_member(letter.sale, "name")),
+          sale_path_("sales/" + text_member(letter.sale, "id")),
+          seats_(letter.facts.value("seats", std::int64_t{0})) {}
+
+    Mail purchase() const {
+        const bool is_gift = letter_.facts.at("is_gift");
+        const std::string text =
+            say(is_gift ? "thanks.giver" : "thanks.buyer") + "\n\n" + lines() + how_to_pay();
+        if (seats_ > 0) return ticket(text);
+        return head_.payment_mail(say(is_paid_by_card() ? "card.orderPaidSubject" : "gift.subject"),
+                                  text, "", invoices_button(head_, letter_.link_secret), "");
+    }
+
+    Mail refund() const {
+        return head_.payment_mail(say("refund.subject"),
+                                  say("refund.text") + '\n' + say("refund.seats") + '\n', "",
+                                  invoices_button(head_, letter_.link_secret), "");
+    }
+
+    Mail announcement() const {
+        const MailButton button =
+            letter_.kind == Notice::Kind::ticket_announcement
+                ? ticket_button()
+                : MailButton{say("link.event"), say("button.event"), sale_path_};
+        return with_calendar(
+            head_.linked_mail(text_member(letter_.facts, "subject"),
+                              text_member(letter_.facts, "text") + "\n\n" + event(), button,
+                              letter_.unsubscribe_key));
+    }
+
+  private:
+    bool is_paid_by_card() const { return letter_.kind == Notice::Kind::order_paid; }
+
+    std::string amount(Money money) const {
+        return head_.amount(money, text_member(letter_.sale, "currency"));
+    }
+
+    std::string say(const char* key) const {
+        return head_.say(key, {{"house", head_.house},
+                               {"sale", sale_name_},
+                               {"count", seats_},
+                               {"amount", amount(letter_.amount)}});
+    }
+
+    std::string event() const { return sale_name_ + when_and_where(head_, letter_.sale) + '\n'; }
+
+    std::string lines() const {
+        std::string text = is_paid_by_card() ? say("card.orderPaid") + "\n\n" : "";
+        for (const auto& line : letter_.facts.at("lines")) text += normalize_name(line) + '\n';
+        if (is_paid_by_card()) return text;
+        const Money total{letter_.facts.at("total_units")};
+        if (total.units == 0) return text + say("ticket.free") + '\n';
+        return text + head_.say("fact.total", {{"value", amount(total)}}) + '\n';
+    }
+
+    std::string how_to_pay() const {
+        const Money due{letter_.facts.at("due_units")};
+        if (is_paid_by_card() || due.units == 0) return "";
+        const bool is_at_door = seats_ > 0 && letter_.sale.value("pay_at_door", false);
+        const std::string request =
+            head_.say(is_at_door ? "ticket.payAtDoor" : "ticket.onBill", {{"amount", amount(due)}});
+        return '\n' + request + '\n' + (is_at_door ? "" : head_.payment);
+    }
+
+    // Guests forward tickets to their companions and open them weeks later, so unlike the links
+    // in other mails, this one signs nobody in and does not expire.
+    MailButton ticket_button() const {
+        return {say("link.ticket"), say("button.ticket"), sale_path_ + "/ticket"};
+    }
+
+    Mail ticket(const std::string& about_purchase) const {
+        std::string text = about_purchase + '\n' + event() + say("ticket.seats") + '\n';
+        if (!letter_.name.empty()) {
+            text += head_.say("ticket.name", {{"name", normalize_name(letter_.name)}}) + '\n';
+        }
+        MailButton button = ticket_button();
+        button.about = text + '\n' + say("ticket.atDoor") + ' ' + button.about;
+        const std::string seller =
+            say("ticket.seller") + (head_.address.empty() ? "" : '\n' + head_.address);
+        const std::string door = head_.public_url + "/#/operators/" + sale_path_ +
+                                 "/door?party=" + std::to_string(letter_.account);
+        const auto code =
+            std::make_shared<const MailFile>(MailFile{"image/png", qr_code_png(door), "code"});
+        return with_calendar(head_.button_mail(say("ticket.subject"), button, seller, code));
+    }
+
+    Mail with_calendar(Mail mail) const {
+        std::string file = sale_calendar(letter_.sale, head_.public_url, letter_.unix_us);
+        if (!file.empty()) mail.attachment = {calendar_type, std::move(file), calendar_file_name};
+        return mail;
+    }
+
+    const Letterhead& head_;
+    const EventLetter& letter_;
+    const std::string sale_name_;
+    const std::string sale_path_;
+    const std::int64_t seats_;
+};
+
+}  // namespace
+
+Mail event_mail(const Letterhead& head, const EventLetter& letter) {
+    const EventMailWriter writer(head, letter);
+    if (Notice::is_announcement(letter.kind)) return writer.announcement();
+    return letter.kind == Notice::Kind::tickets_refunded ? writer.refund() : writer.purchase();
+}
+
+}  // namespace gavel::accounts

@@ -1,0 +1,226 @@
+#include "services/accounts/records/accounts_store.h"
+
+#include <algorithm>
+#include <limits>
+
+#include "common/base/json.h"
+#include "common/base/json_text.h"
+#include "common/http/json_request.h"
+#include "services/contract/input.h"
+#include "services/contract/limits.h"
+
+namespace gavel::accounts {
+namespace {
+
+constexpr std::int64_t us_per_minute = 60LL * 1'000'000;
+constexpr std::int64_t no_account = -1;  // NULLs would all be different
+
+constexpr const char* names_and_audit_schema = R"(
+    CREATE TABLE names(account INTEGER PRIMARY KEY, name TEXT NOT NULL);
+    CREATE TABLE audit(
+        seq INTEGER PRIMARY KEY,
+        time_us INTEGER NOT NULL,
+        minute INTEGER NOT NULL,
+        account INTEGER NOT NULL,
+        address TEXT NOT NULL,
+        action TEXT NOT NULL,
+        target TEXT NOT NULL,
+        status INTEGER NOT NULL,
+        count INTEGER NOT NULL,
+        UNIQUE(minute, account, address, action, target, status)
+    );
+    CREATE INDEX audit_by_account ON audit(account, seq);
+)";
+
+// Requests that set different values are different rows.
+constexpr const char* audit_with_changes = R"(
+    ALTER TABLE audit RENAME TO older_audit;
+    DROP INDEX audit_by_account;
+    CREATE TABLE audit(
+        seq INTEGER PRIMARY KEY,
+        time_us INTEGER NOT NULL,
+        minute INTEGER NOT NULL,
+        account INTEGER NOT NULL,
+        address TEXT NOT NULL,
+        action TEXT NOT NULL,
+        target TEXT NOT NULL,
+        status INTEGER NOT NULL,
+        count INTEGER NOT NULL,
+        change TEXT NOT NULL,
+        UNIQUE(minute, account, address, action, target, status, change)
+    );
+    INSERT INTO audit SELECT *, '' FROM older_audit;
+    DROP TABLE older_audit;
+    CREATE INDEX audit_by_account ON audit(account, seq);
+)";
+
+// A new file takes the same steps as an old one.
+ViewFile::Format format() {
+    const std::string to_version_3 =
+        std::string(OlderTables::conversion) + MailStore::schema + audit_with_changes;
+    return {
+        .schema = {.application_id = 0x47564c41,  // "GVLA"
+                   .migrations = {.oldest_version = 1,
+                                  .steps = {OlderTables::tables_of_release, to_version_3}}},
+        .tables =
+            std::string(names_and_audit_schema) + OlderTables::tables_of_release + to_version_3,
+        .check = "SELECT max(seq) FROM audit",
+        .name = "accounts",
+        .when_lost =
+            "the audit log is copied from the other machines, or else lost; the names, addresses "
+            "and passkeys of release 0.2 are lost only if no later version has run with the file",
+    };
+}
+
+void append_audit_row(std::string& out, const Statement& row) {
+    const auto append_text = [&](const char* name, int column) {
+        out += name;
+        append_json_string(out, row.column_bytes(column));
+    };
+    out += R"({"time":)";
+    append_json_seconds(out, row.column_int(1));
+    const std::int64_t account = row.column_int(2);
+    out += R"(,"account":)" + (account == no_account ? "null" : std::to_string(account));
+    append_text(R"(,"address":)", 3);
+    append_text(R"(,"action":)", 4);
+    append_text(R"(,"target":)", 5);
+    out += R"(,"status":)" + std::to_string(row.column_int(6));
+    out += R"(,"count":)" + std::to_string(row.column_int(7));
+    if (!row.column_bytes(8).empty()) (out += R"(,"change":)") += row.column_bytes(8);
+    out += '}';
+}
+
+}  // namespace
+
+AccountsStore::AccountsStore(const std::string& path, std::uint64_t max_audit_rows)
+    : file_(path, format()), max_audit_rows_(max_audit_rows) {
+    file_.database().execute("PRAGMA secure_delete = ON");  // overwrites deleted rows with zeros
+}
+
+void AccountsStore::add_to_audit_log(const std::vector<AuditRow>& rows, std::int64_t time_us,
+                                     std::int64_t ahead_s) {
+    file_.write(ViewFile::Durability::not_synced, [&] {
+        Statement insert(
+            file_.database(),
+            "INSERT INTO audit(time_us, minute, account, address, action, target,"
+            " status, count, change) SELECT ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9"
+            // Each gateway reports an address after each start.
+            " WHERE ?5 <> 'new_address' OR NOT EXISTS"
+            " (SELECT 1 FROM audit WHERE account = ?3 AND address = ?4 AND action = ?5)"
+            " ON CONFLICT(minute, account, address, action, target, status, change)"
+            " DO UPDATE SET count = count + excluded.count");
+        for (const auto& row : rows) {
+            insert.bind(1, time_us).bind(2, time_us / us_per_minute);
+            insert.bind(3, row.account ? static_cast<std::int64_t>(*row.account) : no_account);
+            insert.bind_text(4, row.address).bind_text(5, row.action).bind_text(6, row.target);
+            insert.bind(7, std::int64_t{row.status})
+                .bind(8, row.count)
+                .bind_text(9, row.change)
+                .run();
+        }
+        expire(time_us - ahead_s * 1'000'000);
+    });
+}
+
+void AccountsStore::expire(std::int64_t time_us) {
+    constexpr auto at_once = std::uint64_t{limits::max_expired_rows_at_once};
+    file_.run("DELETE FROM audit WHERE seq IN (SELECT seq FROM audit WHERE minute < ?1 LIMIT ?2)",
+              (time_us - limits::audit_keep_us) / us_per_minute, at_once);
+    const std::uint64_t surplus = count_surplus();
+    if (surplus == 0) return;
+    file_.run(
+        "DELETE FROM audit WHERE seq IN (SELECT seq FROM audit WHERE account ="
+        " (SELECT account FROM audit GROUP BY account ORDER BY count(*) DESC LIMIT 1)"
+        " ORDER BY seq LIMIT ?1)",
+        std::min(surplus, at_once));
+}
+
+std::uint64_t AccountsStore::count_surplus() {
+    // Counting reads a whole index, so look first whether there can be so many rows.
+    return file_
+        .number(
+            "SELECT CASE WHEN max(seq) - min(seq) < ?1 THEN 0"
+            " ELSE max(0, (SELECT count(*) FROM audit) - ?1) END FROM audit",
+            max_audit_rows_)
+        .value_or(0);
+}
+
+std::string AccountsStore::audit_page(const AuditQuery& query) {
+    Statement rows(file_.database(),
+                   std::string("SELECT seq, time_us, account, address, action, target, status,"
+                               " count, change FROM audit WHERE seq < ?1") +
+                       (query.account ? " AND account = ?3" : "") + " ORDER BY seq DESC LIMIT ?2");
+    // One more than the limit shows whether there is another page.
+    rows.bind(1, query.before.value_or(std::numeric_limits<std::int64_t>::max()));
+    rows.bind(2, query.limit + 1);
+    if (query.account) rows.bind(3, *query.account);
+    std::string text = R"({"rows":[)";
+    std::int64_t last = 0;
+    std::uint64_t count = 0;
+    bool has_next = false;
+    while (rows.step()) {
+        has_next = count == query.limit || text.size() >= limits::audit_page_bytes;
+        if (has_next) break;
+        if (count++ > 0) text += ',';
+        append_audit_row(text, rows);
+        last = rows.column_int(0);
+    }
+    return text + R"(],"next":)" + (has_next ? std::to_string(last) : "null") + '}';
+}
+
+// A machine whose file was replaced has lower numbers than the asker knows.
+nlohmann::json AccountsStore::rows_to_copy(std::uint64_t after) {
+    if (after > file_.number("SELECT coalesce(max(seq), 0) FROM audit").value_or(0)) after = 0;
+    Statement rows = file_.statement(
+        "SELECT seq, json_array(time_us, minute, account, address, action, target, status, count,"
+        " change) FROM audit WHERE seq > ?1 ORDER BY seq LIMIT ?2",
+        after, limits::copied_audit_rows);
+    nlohmann::json page{{"rows", nlohmann::json::array()}, {"last", after}};
+    std::size_t bytes = 0;
+    while (bytes < limits::audit_page_bytes && rows.step()) {
+        bytes += rows.column_bytes(1).size();
+        page["last"] = rows.column_int(0);
+        page["rows"].push_back(try_parse_json(rows.column_bytes(1)));
+    }
+    return page;
+}
+
+std::size_t AccountsStore::add_copied_rows(const nlohmann::json& page) {
+    const nlohmann::json rows = page.value("rows", nlohmann::json::array());
+    if (rows.empty()) return 0;
+    file_.write(ViewFile::Durability::not_synced, [&] {
+        file_.run(
+            "INSERT INTO audit(time_us, minute, account, address, action, target, status, count,"
+            " change) SELECT value->>0, value->>1, value->>2, value->>3, value->>4, value->>5,"
+            " value->>6, value->>7, value->>8 FROM json_each(?1) WHERE type = 'array'"
+            " ON CONFLICT DO UPDATE SET count = max(count, excluded.count)",
+            json_text(rows));
+    });
+    return rows.size();
+}
+
+AccountNumber account_of(const JSONRequest& request) {
+    const auto number = parse_id(request.path_parameter("account"));
+    if (!number || *number > max_number) throw HTTPError(404, "account not found");
+    return *number;
+}
+
+void answer_from(AccountsDisk& disk, const Responder& respond,
+                 std::function<Response(AccountsStore&)> work) {
+    const bool queued = disk.run(
+        [work = std::move(work)](AccountsStore& store) {
+            try {
+                return work(store);
+            } catch (const HTTPError& error) {
+                return Response(JSONResponse::error(error));
+            }
+        },
+        [respond](const std::optional<StorageError>& error, Response response) {
+            respond(error ? response_to(*error) : std::move(response));
+        });
+    if (!queued) {
+        respond(JSONResponse::unavailable("the accounts service is overloaded, try again"));
+    }
+}
+
+}  // namespace gavel::accounts

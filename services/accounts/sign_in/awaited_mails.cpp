@@ -1,0 +1,74 @@
+#include "services/accounts/sign_in/awaited_mails.h"
+
+#include <utility>
+
+#include "common/base/json.h"
+
+namespace gavel::accounts {
+namespace {
+
+constexpr std::size_t mail_id_bytes = 16;
+constexpr std::int64_t deferred_mail_ms = 30'000;
+
+}  // namespace
+
+AwaitedMails::AwaitedMails(Host& host, AccountsDisk& disk, Mailer& mailer,
+                           const std::vector<std::string>& secrets,
+                           const std::vector<MailStore::Waiting>& stored)
+    : host_(host), disk_(disk), mailer_(mailer), sealer_(host, secrets, "waiting mails") {
+    for (const auto& [id, sealed] : stored) {
+        const auto text = sealer_.decrypt(sealed);
+        if (!text) {  // the secret has changed, so the mail's link would not work either
+            forget(id);
+            continue;
+        }
+        const auto parts = parse_json(*text);
+        attempt({parts.at(0), parts.at(1), parts.at(2), {}, id, parts.at(3), parts.at(4)});
+    }
+}
+
+void AwaitedMails::send(Mail mail) {
+    mail.id = base64url(host_.random_bytes(mail_id_bytes));
+    const nlohmann::json parts{mail.to, mail.subject, mail.text, mail.sender_name,
+                               mail.awaited_until_us};
+    // The mail is sent even if storing it fails, for example on a full disk.
+    static_cast<void>(disk_.run(
+        [waiting =
+             MailStore::Waiting{mail.id, sealer_.encrypt(json_text(parts))}](AccountsStore& store) {
+            store.mails().add(waiting);
+            return true;
+        },
+        [](const auto&, bool) {}));
+    attempt(mail);
+}
+
+void AwaitedMails::attempt(const Mail& mail) {
+    mailer_.send(mail, lifetime_.guard([this, mail](const MailOutcome& outcome) {
+        // After a failure the mailer pauses, which delays the next attempt.
+        if (outcome.result == MailResult::failed) return attempt(mail);
+        if (outcome.result == MailResult::deferred) {
+            host_.loop().call_after_ms(deferred_mail_ms,
+                                       lifetime_.guard([this, mail] { attempt(mail); }));
+            return;
+        }
+        given_up_ += outcome.result == MailResult::refused ? 1 : 0;
+        forget(mail.id);
+    }));
+}
+
+void AwaitedMails::forget(const std::string& id) {
+    static_cast<void>(disk_.run(
+        [id](AccountsStore& store) {
+            store.mails().remove(id);
+            return true;
+        },
+        [](const auto&, bool) {}));
+}
+
+void AwaitedMails::append_to(MetricsPage& page) const {
+    page.counter("gavel_messages_dropped_total",
+                 "Sign-in mails that the server refused, or that waited until their links expired.",
+                 {}, given_up_);
+}
+
+}  // namespace gavel::accounts

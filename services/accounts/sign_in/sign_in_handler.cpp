@@ -1,0 +1,234 @@
+#include "services/accounts/sign_in/sign_in_handler.h"
+
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "common/base/crypto.h"
+#include "common/http/invalid_field.h"
+#include "common/http/json_request.h"
+#include "common/web/trusted_client.h"
+#include "services/accounts/delivery/delivery_handler.h"
+#include "services/accounts/records/route_needs.h"
+#include "services/contract/input.h"
+#include "services/contract/limits.h"
+#include "services/contract/person.h"
+
+namespace gavel::accounts {
+
+using nlohmann::json;
+
+Response proved(AccountNumber account, std::uint32_t revocations, const char* proof) {
+    return JSONResponse(200,
+                        {{"account", account}, {"revocations", revocations}, {"proof", proof}});
+}
+
+namespace {
+
+// A browser makes the object, so an error names it as a whole.
+PasskeyResponse read_passkey(const char* field, const std::string& id, const json& object) {
+    try {
+        return PasskeyResponse::read(id, object);
+    } catch (const HTTPError& error) {
+        throw invalid_field(field, error.what());
+    }
+}
+
+}  // namespace
+
+// Any machine accepts the challenges of the others.
+SignInHandler::SignInHandler(Parts parts)
+    : JSONRequestHandler("accounts_service"),
+      parts_(std::move(parts)),
+      passkeys_(parts_.public_url,
+                parts_.secret.empty()
+                    ? parts_.host.random_bytes(secret_bytes)
+                    : to_hex(bytes_of(hmac_sha256(parts_.secret, "challenges")))) {
+    if (parts_.provider) {
+        provider_ = std::make_unique<Provider>(*parts_.provider, parts_.public_url,
+                                               [stopped = stop_.get_token()](const auto& request) {
+                                                   return call_trusted_server(request, stopped);
+                                               });
+    }
+    route("POST", "/sign_in", needing(Need::issuer_of_proof), &SignInHandler::prove);
+    route("POST", "/sign_in/mail", needing(Need::mail_server), &SignInHandler::mail_link);
+    route("POST", "/sign_in/provider", needing(Need::provider),
+          &SignInHandler::begin_with_provider);
+    route("PUT", "/sign_in/<account>", needing(Need::people), &SignInHandler::add_identity);
+    route("PATCH", "/sign_in/<account>", needing(Need::people), &SignInHandler::change_account);
+    route("PUT", "/sign_in/<account>/email", needing(Need::people), &SignInHandler::give_address);
+    route("POST", "/unsubscribe/<key>", needing(Need::people), &SignInHandler::unsubscribe);
+}
+
+json SignInHandler::ways() const {
+    json answer{{"sign_in", json::array({"link"})}};
+    if (passkeys_.is_possible()) {
+        answer["sign_in"].push_back("passkey");
+        answer["challenge"] = passkeys_.make_challenge(parts_.host.wall_clock_us());
+    }
+    if (parts_.mails.has_server()) answer["sign_in"].push_back("email");
+    if (provider_) {
+        answer["sign_in"].push_back("provider");
+        answer["provider"] = WebURL::parse(parts_.provider->issuer).host;
+    }
+    return answer;
+}
+
+void SignInHandler::prove(const JSONRequest& request, const Responder& respond) {
+    const json& object = request.object();
+    if (const auto passkey = object.find("passkey"); passkey != object.end()) {
+        if (!passkey->is_object()) throw invalid_field("passkey", "passkey must be an object");
+        return use_passkey(*passkey, respond);
+    }
+    if (object.contains("challenge")) return use_code(object, respond);
+    if (object.contains("code")) return use_provider(object, respond);
+    use_link(object, respond);
+}
+
+json SignInHandler::with_address(const std::string& email, const std::string& language,
+                                 const std::string& region) const {
+    json person{{"email", email}, {"key", base64url(parts_.host.random_bytes(limits::salt_bytes))}};
+    if (!language.empty()) person["language"] = language;
+    if (!region.empty()) person["region"] = region;
+    return person;
+}
+
+// Only while the people are in the file of release 0.2, which cannot create accounts.
+void SignInHandler::add_identity(const JSONRequest& request, const Responder& respond) {
+    const std::string email = text_member(request.object(), "email");
+    const std::string subject = text_member(request.object(), "subject");
+    json patch = email.empty() ? json::object() : with_address(email, "", "");
+    if (!subject.empty()) patch["subjects"][subject] = true;
+    parts_.directory.change(account_of(request), {{"patch", patch}}, respond,
+                            [respond](const Holder&) { respond(no_content()); });
+}
+
+// From the desk. The gateway adds `by_operator=1` if the caller may correct an address. That is not
+// in the body, because a gateway of an earlier release passes on the client's body.
+void SignInHandler::give_address(const JSONRequest& request, const Responder& respond) {
+    const json& object = request.object();
+    const AccountNumber number = account_of(request);
+    const std::string email = read_email(object);
+    const json replaces = object.value("replaces", json());
+    if (!replaces.is_null() && !replaces.is_string()) {
+        throw invalid_field("replaces", "replaces must be the present address, or null for none");
+    }
+    const std::string expected =
+        object.contains("replaces") ? email_identity(text_member(object, "replaces")) : "";
+    const bool may_correct = request.query("by_operator") == "1";
+    const auto give = [=, this](const Holder& holder) {
+        const std::string known = email_of(holder.person, std::to_string(number));
+        if (email_identity(known) == email_identity(email)) return respond(no_content());
+        if (!expected.empty() && expected != email_identity(known)) {
+            throw HTTPError({409, "has_address"}, other_email_message);
+        }
+        if (!known.empty() && may_correct) return correct_address(number, known, email, respond);
+        if (!known.empty()) {
+            throw HTTPError({409, "has_address"},
+                            "this account has an address: its holder can change it, and an "
+                            "operator can correct one that the desk has entered");
+        }
+        json patch = with_address(email, "", "");
+        patch["desk_emails"][email_identity(email)] = true;
+        parts_.directory.change(number, {{"patch", patch}, {"if_record", holder.record}}, respond,
+                                [respond](const Holder&) { respond(no_content()); });
+    };
+    parts_.directory.read_recipient(number, respond, give);
+}
+
+// The former address is not informed, since it is a stranger's.
+void SignInHandler::correct_address(AccountNumber account, const std::string& wrong,
+                                    const std::string& right, const Responder& respond) {
+    // The account exists, so 404 comes from a leader of an earlier release, which lacks the route.
+    const Responder answer([respond](Response response) {
+        if (response.status != 404) return respond(std::move(response));
+        respond(JSONResponse::unavailable("not all nodes are upgraded yet, try again"));
+    });
+    const json correction{
+        {"wrong", wrong}, {"right", right}, {"key", with_address(right, "", "").at("key")}};
+    parts_.directory.ask("PUT", "/people/" + std::to_string(account) + "/email", correction, answer,
+                         [answer](const json&) { answer(no_content()); });
+}
+
+void SignInHandler::unsubscribe(const JSONRequest& request, const Responder& respond) {
+    const auto stop_messages = [this, respond](const Holder& holder) {
+        if (holder.account == house_account)
+            throw HTTPError(404, "there is no such address any more");
+        parts_.directory.change(holder.account, {{"patch", {{"quiet", true}}}}, respond,
+                                [respond](const Holder&) { respond(no_content()); });
+    };
+    parts_.directory.find(unsubscribe_identity(request.path_parameter("key")), respond,
+                          stop_messages);
+}
+
+void SignInHandler::use_passkey(const json& object, const Responder& respond) {
+    const auto response = read_passkey("passkey", text_member(object, "id"), object);
+    const std::int64_t challenge_us =
+        passkeys_.check(response, PasskeyChecks::sign_in, parts_.host.wall_clock_us());
+    const auto check = [this, response, challenge_us, respond](const Holder& holder) {
+        if (holder.account == house_account) throw wrong_passkey();
+        const json& passkey = holder.person.at("passkeys").at(response.id);
+        if (!is_signed_by(response, from_hex(text_member(passkey, "key")).value_or("")) ||
+            passkey.at("challenge_us") >= challenge_us) {
+            throw wrong_passkey();
+        }
+        json change{{"if_record", holder.record}};
+        change["patch"]["passkeys"][response.id]["challenge_us"] = challenge_us;
+        const Responder answer = refusing_with(wrong_passkey(), respond);
+        parts_.directory.change(holder.account, change, answer, [answer, holder](const Holder&) {
+            answer(proved(holder.account, holder.revocations, "passkey"));
+        });
+    };
+    parts_.directory.find(passkey_identity(response.id), respond, check);
+}
+
+void SignInHandler::change_account(const JSONRequest& request, const Responder& respond) {
+    const json& object = request.object();
+    const json passkeys = object.value("passkeys", json::object());
+    if (!passkeys.is_object() || passkeys.size() > limits::max_passkeys) {
+        throw invalid_field("passkeys", "passkeys must be an object with an id for each passkey");
+    }
+    json patch = json::object();
+    for (const auto& [id, passkey] : passkeys.items()) {
+        json& stored = patch["passkeys"][id];
+        if (passkey.is_null()) continue;
+        const auto response = read_passkey("passkeys", id, passkey);
+        const std::int64_t challenge_us =
+            passkeys_.check(response, PasskeyChecks::creation, parts_.host.wall_clock_us());
+        stored = {{"key", to_hex(response.public_key)},
+                  {"created_us", challenge_us},
+                  {"challenge_us", challenge_us}};
+    }
+    const bool deletes_email = object.contains("email") && object["email"].is_null();
+    if (deletes_email) patch.update({{"email", nullptr}, {"key", nullptr}, {"quiet", nullptr}});
+    if (const json messages = object.value("messages", json()); !messages.is_null()) {
+        if (!messages.is_boolean())
+            throw invalid_field("messages", "messages must be true or false");
+        patch["quiet"] = messages == true ? json() : json(true);
+    }
+    if (object.contains("language")) {
+        if (read_language(object).empty())
+            throw invalid_field("language",
+                                "language must be an installed language, like en or de");
+        patch["language"] = read_language(object);
+    }
+    const auto change = [this, patch, deletes_email, respond](const Holder& before) mutable {
+        // The first answer may be lost, and the passkey used since.
+        const json present = before.person.value("passkeys", json::object());
+        for (const auto& known : present.items()) {
+            const auto again = json::json_pointer("/passkeys") / known.key();
+            if (patch.contains(again) && !patch[again].is_null())
+                patch["passkeys"].erase(known.key());
+        }
+        json wanted{{"patch", patch}};
+        // Removing the address raises the count, so with a condition it could not be repeated.
+        if (!deletes_email) wanted["if_revocations"] = before.revocations;
+        parts_.directory.change(before.account, wanted, respond,
+                                [this, before, deletes_email, respond](const Holder&) {
+                                    if (deletes_email) inform_former_address(before);
+                                    respond(no_content());
+                                });
+    };
+    parts_.directory.read_for(request.caller(), account_of(request), respond, change);
+}
+
+}  // namespace gavel::accounts

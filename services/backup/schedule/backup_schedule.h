@@ -1,0 +1,78 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <nlohmann/json_fwd.hpp>
+#include <stop_token>
+#include <string>
+
+#include "common/host/host.h"
+#include "common/http/client/service_client.h"
+#include "common/runtime/lifetime.h"
+#include "services/backup/schedule/backup_pace.h"
+#include "services/backup/schedule/backup_record.h"
+#include "services/backup/schedule/off_site_schedule.h"
+
+namespace gavel {
+
+class HouseSettings;
+
+// Makes the backups into HouseSettings::backup_folder() and their off-site copies, and reports
+// their failures. Loop thread only; borrows all parts.
+class BackupSchedule {
+  public:
+    struct Parts {
+        Host& host;
+        const HouseSettings& house;
+        ServiceClient& auctions;
+        ServiceClient& accounts;
+        // This process is the one that makes the off-site copies at present.
+        std::function<bool()> is_responsible;
+    };
+
+    explicit BackupSchedule(Parts parts);
+    ~BackupSchedule() { stop(); }
+    BackupSchedule(const BackupSchedule&) = delete;
+    BackupSchedule& operator=(const BackupSchedule&) = delete;
+
+    // Makes a backup within a second, or after the one that is running.
+    void request();
+    // Ends a running backup without reporting a failure, and begins no other.
+    void stop();
+
+    // The member `backup` of GET /api/setup; null without a folder.
+    nlohmann::json describe();
+    // Its member `off_site`; null without a repository.
+    nlohmann::json describe_off_site();
+    bool is_failing() const { return record_.failed_s != 0 || off_site_.is_failing(); }
+
+  private:
+    struct Run;
+
+    void follow_settings();
+    void check();
+    void decide(HouseProgress house);
+    void back_up(const Run& run);
+    void finish_backup(const Run& run, BackupRecord record);
+    void finish_run(const Run& run, const std::string& good_folder);
+    void mail_operators(const std::string& reason, const Task& on_sent);
+    void save();
+    std::int64_t now_s() const { return parts_.host.wall_clock_us() / 1'000'000; }
+
+    const Parts parts_;
+    const std::string record_path_;
+    const std::string data_mount_point_;
+    BackupRecord record_;
+    BackupPace pace_;
+    OffSiteSchedule off_site_;
+    const char* pause_ = nullptr;  // why this class holds up the off-site copy
+    bool is_requested_ = false;
+    bool is_asking_ = false;  // for the state of the house
+    bool is_running_ = false;
+    std::stop_source stop_;
+    Lifetime lifetime_;
+    const std::unique_ptr<Executor> thread_;  // last: joined before the rest is destroyed
+};
+
+}  // namespace gavel

@@ -1,0 +1,36 @@
+#include "services/backup/schedule/house_progress.h"
+
+#include <utility>
+
+#include "common/base/json.h"
+#include "common/http/client/forwarding.h"
+#include "common/http/client/service_client.h"
+
+namespace gavel {
+namespace {
+
+std::optional<HouseProgress> progress_in(const std::string& body) {
+    try {
+        const nlohmann::json house = parse_json(body);
+        return HouseProgress{.index = house.at("index"),
+                             .closed_sales = house.at("closed_sales"),
+                             .is_busy = house.value("is_busy", false),
+                             .log_id = house.value("log_id", ""),
+                             .generations = house.value("generations", Generations()),
+                             .is_restore_waiting = house.value("restore_waiting", false)};
+    } catch (const nlohmann::json::exception&) {
+        return std::nullopt;
+    }
+}
+
+}  // namespace
+
+void ask_for_progress(ServiceClient& auctions,
+                      std::function<void(std::optional<HouseProgress>)> then) {
+    auctions.send(by_house("GET", "/house_setup/progress"),
+                  [then = std::move(then)](const ServiceResult& result) {
+                      then(progress_in(result.response.body));
+                  });
+}
+
+}  // namespace gavel

@@ -1,0 +1,153 @@
+#include "services/gateway/house/house_api.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <nlohmann/json.hpp>
+#include <string_view>
+#include <vector>
+
+#include "common/base/bytes.h"
+#include "common/http/client/forwarding.h"
+#include "common/http/headers.h"
+#include "common/http/invalid_field.h"
+#include "common/http/static_files.h"
+#include "services/contract/limits.h"
+#include "services/gateway/accounts/credentials.h"
+#include "services/gateway/health/limits.h"
+#include "services/gateway/requests/request_parts.h"
+
+namespace gavel::api {
+const EmbeddedFiles& embedded_files();  // openapi.json
+}  // namespace gavel::api
+
+namespace gavel::gateway {
+
+const EmbeddedFiles& embedded_files();  // the page that shows it: docs/
+
+namespace {
+
+Response house_answer(const Headers& known, const std::string& body) {
+    return with_content_tag(known, JSONResponse::rendered(200, body));
+}
+
+Response see_other(const char* location) {
+    Response response;
+    response.status = 303;
+    response.headers.set("Location", location);
+    return response;
+}
+
+// The page may load only its own files, and connect only to this server. The API viewer creates its
+// markup through lit's Trusted Types policy, and needs inline style attributes and a data: image.
+constexpr const char* documentation_policy =
+    "default-src 'none'; script-src 'self'; style-src 'self'; style-src-attr 'unsafe-inline'; "
+    "img-src 'self' data:; connect-src 'self'; frame-ancestors 'none'; base-uri 'none'; "
+    "form-action 'none'; require-trusted-types-for 'script'; trusted-types lit-html";
+
+}  // namespace
+
+void HouseAPI::read_profile(const JSONRequest& request, const Responder& respond) {
+    parts_.view.when_reached(parts_.writes.acknowledged_index(), respond, [this, request, respond] {
+        if (house_.log_id == parts_.view.log_part_at(parts_.view.settings_index()) &&
+            house_.settings_index == parts_.view.settings_index()) {
+            return respond(house_answer(request.headers(), house_.json));
+        }
+        House house{parts_.view.log_part_at(parts_.view.settings_index()),
+                    parts_.view.settings_index(), ""};
+        const auto keep = lifetime_.guard(
+            [this, known = known_tags(request), house, respond](Response answer) mutable {
+                if (answer.status != 200) return respond(std::move(answer));
+                house.json = std::move(answer.body);
+                house_ = house;
+                respond(house_answer(known, house.json));
+            });
+        pass_on(parts_.auctions, "auction service",
+                forwarded(request, "/house?level=linearizable", {}), keep);
+    });
+}
+
+// The link in each QR code begins with the dashboard's URL, so a caller cannot create a code that
+// leads to another site.
+Response HouseAPI::read_codes(const JSONRequest& request) {
+    const std::string paths = request.query("paths").value_or("");
+    std::vector<nlohmann::json> codes;
+    for (std::size_t from = 0; from <= paths.size();) {
+        const std::size_t end = std::min(paths.find(',', from), paths.size());
+        const std::string path = paths.substr(from, end - from);
+        from = end + 1;
+        if (!path.starts_with('/') || path.size() > limits::max_code_path_bytes) {
+            throw invalid_field("paths", "paths must be a list like /lots/1,/lots/2");
+        }
+        if (codes.size() == limits::max_codes) {
+            throw invalid_field("paths",
+                                "at most " + std::to_string(limits::max_codes) + " codes at once");
+        }
+        codes.push_back({{"path", path}, {"link", parts_.public_url + path}});
+    }
+    return answer_with_qr_codes(parts_.loop, "codes", std::move(codes));
+}
+
+void HouseAPI::read_cluster(const JSONRequest& request, const Responder& respond) {
+    const auto answer = [this, respond, credential = request.caller().credential](
+                            const std::optional<CallerAccount>& caller) {
+        parts_.health.read(
+            lifetime_.guard([this, respond, credential, caller](const Verdict& verdict) {
+                const auto reader = reader_of_health(credential, caller, verdict);
+                respond(JSONResponse(200, parts_.health.describe(reader)));
+            }));
+    };
+    parts_.lookup.guess(request, lifetime_.guard(answer));
+}
+
+// Only a leader can check a credential, but the staff need the problems most when there is none. So
+// during such an outage, a recent result for the credential counts.
+HealthWatch::Reader HouseAPI::reader_of_health(const std::optional<Digest>& credential,
+                                               const std::optional<CallerAccount>& caller,
+                                               const Verdict& verdict) {
+    using Reader = HealthWatch::Reader;
+    if (!caller) {
+        const auto known = credential ? staff_.find(*credential) : staff_.end();
+        const bool was_staff =
+            known != staff_.end() &&
+            parts_.loop.now_us() < known->second + limits::health_reader_ms * 1000;
+        return was_staff && !verdict.is_log_writable ? Reader::staff : Reader::anybody;
+    }
+    if (!is_staff(caller->role) || caller->state != AccountState::active) {
+        if (credential) staff_.erase(*credential);
+        return Reader::anybody;
+    }
+    if (staff_.size() >= limits::max_health_readers) staff_.clear();
+    if (credential) staff_[*credential] = parts_.loop.now_us();
+    return caller->is_operator() ? Reader::manager : Reader::staff;
+}
+
+void HouseAPI::read_status(const JSONRequest&, const Responder& respond) {
+    parts_.status.read(respond);
+}
+
+Response HouseAPI::read_activity(const JSONRequest&) {
+    return parts_.activity.read();
+}
+
+Response HouseAPI::read_liveness(const JSONRequest&) {
+    return JSONResponse::rendered(200, R"({"status":"ok"})");
+}
+
+Response HouseAPI::read_readiness(const JSONRequest&) {
+    return parts_.readiness();
+}
+
+Response HouseAPI::read_documentation(const JSONRequest& request) {
+    static const StaticFiles files([] {
+        EmbeddedFiles all = embedded_files();
+        all.push_back(api::embedded_files().front());
+        return all;
+    }());
+    const std::string_view path = request.path();
+    if (path == "/docs/") return see_other("../docs");  // the page has relative URLs
+    const StaticFile* file = files.find(path == "/docs" ? "/docs/index.html" : path);
+    if (file == nullptr) throw HTTPError(404, "not found");
+    return serve(request, *file, documentation_policy);
+}
+
+}  // namespace gavel::gateway

@@ -1,0 +1,74 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "common/base/crypto.h"
+#include "common/http/client/service_client.h"
+#include "common/http/json_request.h"
+#include "common/runtime/lifetime.h"
+#include "common/runtime/scheduler.h"
+#include "services/gateway/backend/auctions_view.h"
+#include "services/gateway/backend/write_path.h"
+#include "services/gateway/health/activity.h"
+#include "services/gateway/health/health_watch.h"
+#include "services/gateway/health/status.h"
+#include "services/gateway/requests/account_lookup.h"
+
+namespace gavel::gateway {
+
+// The routes that describe the installation: the profile of the house, QR codes of its pages, the
+// state of its servers, and the documentation of the API. Loop thread only; borrows all parts.
+class HouseAPI {
+  public:
+    struct Parts {
+        Scheduler& loop;
+        ServiceClient& auctions;
+        AuctionsView& view;
+        const WritePath& writes;
+        const AccountLookup& lookup;
+        HealthWatch& health;
+        GatewayStatus& status;
+        const Activity& activity;
+        std::function<Response()> readiness;
+        std::string public_url;  // of the dashboard, without a slash at its end
+    };
+
+    explicit HouseAPI(Parts parts) : parts_(std::move(parts)) {}
+
+    void read_profile(const JSONRequest& request, const Responder& respond);
+    Response read_codes(const JSONRequest& request);
+
+    void read_cluster(const JSONRequest& request, const Responder& respond);
+    void read_status(const JSONRequest& request, const Responder& respond);
+    Response read_activity(const JSONRequest& request);
+    Response read_liveness(const JSONRequest& request);
+    Response read_readiness(const JSONRequest& request);
+
+    Response read_documentation(const JSONRequest& request);
+
+  private:
+    // The profile of the house, cached as of AuctionsView::settings_index(), so that a crowd of
+    // visitors puts no load on the auction service.
+    struct House {
+        std::string log_id;
+        std::uint64_t settings_index = 0;
+        std::string json;
+    };
+
+    HealthWatch::Reader reader_of_health(const std::optional<Digest>& credential,
+                                         const std::optional<CallerAccount>& caller,
+                                         const Verdict& verdict);
+
+    const Parts parts_;
+    // The time at which each credential of the staff was last checked for a read of the verdict.
+    std::map<Digest, std::int64_t> staff_;
+    House house_;
+    Lifetime lifetime_;
+};
+
+}  // namespace gavel::gateway

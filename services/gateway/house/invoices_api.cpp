@@ -1,0 +1,64 @@
+#include "services/gateway/house/invoices_api.h"
+
+#include <cstdint>
+#include <utility>
+
+#include "common/base/json.h"
+#include "common/base/text.h"
+#include "common/formats/qr_code.h"
+#include "common/http/client/forwarding.h"
+#include "common/http/url.h"
+#include "services/contract/input.h"
+#include "services/gateway/accounts/credentials.h"
+#include "services/gateway/requests/request_parts.h"
+
+namespace gavel::gateway {
+namespace {
+
+// A link that is too long for a QR code still works as a link.
+void add_qr_code(nlohmann::json& code) {
+    constexpr std::size_t most_bytes = 2'331;  // capacity of QR version 40 at level M
+    const std::string text = code.at("text");
+    code["qr"] = text.size() > most_bytes ? std::vector<std::string>() : qr_code(text);
+}
+
+}  // namespace
+
+void InvoicesAPI::read(const JSONRequest& request, const Responder& respond) {
+    const auto add_etag = [this, respond](Response answer) {
+        const auto index =
+            parse_number<std::uint64_t>(answer.headers.find(changed_header).value_or(""));
+        answer.headers.remove(changed_header);
+        if (index) answer.headers.set("ETag", state_tag(view_.log_part_at(*index), *index, false));
+        respond(std::move(answer));
+    };
+    relay_.read_secret(request, Responder(lifetime_.guard(add_etag)));
+}
+
+void InvoicesAPI::read_payment_codes(const JSONRequest& request, const Responder& respond) {
+    relay_.read_secret(request, Responder([respond](Response answer) {
+                           if (answer.status != 200) return respond(std::move(answer));
+                           nlohmann::json body = parse_json(answer.body);
+                           for (auto& code : body.at("codes")) add_qr_code(code);
+                           answer.body = json_text(body);
+                           respond(std::move(answer));
+                       }));
+}
+
+// The sale's id is passed in place of an auction's id, which enables If-Match. No auction has the
+// same id as a sale, so the precondition uses the log index from the client's ETag unchanged.
+void InvoicesAPI::write(const JSONRequest& request, const Responder& respond) {
+    const std::uint64_t sale_id = parse_id(request.path_parameter("sale_id")).value_or(0);
+    writes_.send_body(request, path_after_api(request), sale_id, respond);
+}
+
+void InvoicesAPI::take_stripe_message(const JSONRequest& request, const Responder& respond) {
+    constexpr std::size_t most_signature_bytes = 1'000;  // a valid header is shorter
+    const std::string_view header = request.header("Stripe-Signature").value_or("");
+    writes_.send_body(
+        request,
+        "/stripe/webhook?signature=" + percent_encode(header.substr(0, most_signature_bytes)), 0,
+        respond);
+}
+
+}  // namespace gavel::gateway

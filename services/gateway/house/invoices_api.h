@@ -1,0 +1,34 @@
+#pragma once
+
+#include "common/http/json_request.h"
+#include "common/runtime/lifetime.h"
+#include "services/gateway/backend/auctions_view.h"
+#include "services/gateway/backend/write_path.h"
+#include "services/gateway/house/relay_api.h"
+
+namespace gavel::gateway {
+
+// The routes of invoices and statements that need more than a relay. The auction service has the
+// ledgers, and checks the callers. Loop thread only; borrows everything.
+class InvoicesAPI {
+  public:
+    InvoicesAPI(const AuctionsView& view, WritePath& writes, RelayAPI& relay)
+        : view_(view), writes_(writes), relay_(relay) {}
+
+    // One invoice or statement, with its ETag.
+    void read(const JSONRequest& request, const Responder& respond);
+    // Adds a QR code to each way to pay.
+    void read_payment_codes(const JSONRequest& request, const Responder& respond);
+    // Honours If-Match.
+    void write(const JSONRequest& request, const Responder& respond);
+    // The auction service has the secret, and checks the signature.
+    void take_stripe_message(const JSONRequest& request, const Responder& respond);
+
+  private:
+    const AuctionsView& view_;
+    WritePath& writes_;
+    RelayAPI& relay_;
+    Lifetime lifetime_;
+};
+
+}  // namespace gavel::gateway

@@ -1,0 +1,190 @@
+#include "services/gateway/lots/auctions_api.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "common/base/bytes.h"
+#include "common/base/json_writer.h"
+#include "common/base/text.h"
+#include "common/http/client/forwarding.h"
+#include "common/http/headers.h"
+#include "common/http/static_files.h"
+#include "services/contract/api/unknown_names.h"
+#include "services/contract/input.h"
+#include "services/contract/json_reader.h"
+#include "services/gateway/lots/bulk_create.h"
+#include "services/gateway/requests/request_parts.h"
+
+namespace gavel::gateway {
+namespace {
+
+// Derives the ETag from the response body. This is for lists that do not come from the view, and so
+// have no log index to derive it from.
+Responder tagging_content(Headers known, const Responder& respond) {
+    return Responder([known = std::move(known), respond](Response answer) {
+        respond(answer.status == 200 ? with_content_tag(known, std::move(answer))
+                                     : std::move(answer));
+    });
+}
+
+// Adds the auction's price and closing time to a body that is a JSON object.
+void add_current_price(Response& refusal, const AuctionDocument& auction) {
+    JSONReader in(refusal.body);
+    std::string body;
+    {
+        JSONObject out(body);
+        in.object([&](std::string_view name) { out.begin(name) += in.raw(); });
+        in.end();
+        out.money("current_bid", auction.price(auction.current().bid_count));
+        out.time("closing_time", auction.closing_time_us());
+    }
+    if (in.ok()) refusal.body = std::move(body);
+}
+
+}  // namespace
+
+void AuctionsAPI::create(const JSONRequest& request, const Responder& respond) {
+    writes_.create(request, request.object(), respond);
+}
+
+void AuctionsAPI::create_many(const JSONRequest& request, const Responder& respond) {
+    create_auctions(loop_, writes_, lifetime_, request, respond);
+}
+
+void AuctionsAPI::edit(const JSONRequest& request, const Responder& respond) {
+    const std::uint64_t id = auction_id_of(request);
+    writes_.send_body(request, "/auctions/" + std::to_string(id), id, respond);
+}
+
+void AuctionsAPI::place_bid(const JSONRequest& request, const Responder& respond) {
+    // A bid in its usual form has no unknown name, and is read without a JSON document.
+    if (auto usual = read_usual_bid(request.body(), request.caller())) {
+        return send_bid(request, std::move(*usual), respond);
+    }
+    static const auto& operation = api::operation_at("POST", "/api/auctions/<auction_id>/bid");
+    limit_json_values(request);
+    api::with_warnings(api::check_names(operation, request, api::Checked::body), respond,
+                       [&](const Responder& warning) {
+                           send_bid(request, read_bid(request.object(), request.caller()), warning);
+                       });
+}
+
+void AuctionsAPI::send_bid(const JSONRequest& request, BidInput&& bid, const Responder& respond) {
+    const auto id = auction_id_of(request);
+    // Bids on a sealed auction are not measured. The activity figures are public, and nobody may
+    // learn when a sealed auction receives a bid.
+    const AuctionDocument* const auction = view_.find(id);
+    const bool is_sealed = auction != nullptr && auction->hides_bids();
+    auto finish = [durations = is_sealed ? nullptr : activity_.bid_durations(), &loop = loop_,
+                   began_us = loop_.now_us(), wants_price = wants_problem(request.headers()),
+                   &view = view_, life = view_.life(), id,
+                   respond = Responder(respond)](Response&& response) {
+        if (durations != nullptr) durations->add_us(loop.now_us() - began_us);
+        if (response.status == 409 && wants_price && !life.expired()) {
+            if (const auto* const current = view.find(id)) add_current_price(response, *current);
+        }
+        respond(std::move(response));
+    };
+    writes_.bid(request, id, std::move(bid), std::move(finish));
+}
+
+void AuctionsAPI::place_bids(const JSONRequest& request, const Responder& respond) {
+    // If the id is not a number, 0 is sent, and the response reports for each bid that the auction
+    // does not exist.
+    const auto id = parse_id(request.path_parameter("auction_id"));
+    writes_.bulk(request, id.value_or(0), respond);
+}
+
+void AuctionsAPI::send_action(const JSONRequest& request, const Responder& respond) {
+    const std::string bidder = read_bidder(request.object(), request.caller());
+    const std::string path = path_after_api(request);
+    const auto end_of_id = path.find('/', std::string_view("/auctions/").size());
+    writes_.send_action(request, auction_id_of(request), path.substr(end_of_id + 1), bidder,
+                        respond);
+}
+
+void AuctionsAPI::close(const JSONRequest& request, const Responder& respond) {
+    writes_.close(request, auction_id_of(request), respond);
+}
+
+AfterCheck AuctionsAPI::cancel(const JSONRequest& request) {
+    return [this, request, id = auction_id_of(request)](const auto&, const Responder& respond) {
+        writes_.send_action(request, id, "cancel", "", respond);
+    };
+}
+
+AfterCheck AuctionsAPI::correct(const JSONRequest& request) {
+    return [this, request, id = auction_id_of(request)](const auto&, const Responder& respond) {
+        writes_.correct(request, id, respond);
+    };
+}
+
+void AuctionsAPI::list(const JSONRequest& request, const Responder& respond) {
+    const auto query = AuctionListQuery::read(request);
+    if (!has_list(view_, query)) {
+        const Responder tagged = tagging_content(known_tags(request), respond);
+        return query.paged ? relay_.read_page(request, tagged)
+                           : relay_.read_linearizable(request, tagged);
+    }
+    when_current(request, respond, [this, query, known = known_tags(request)] {
+        const auto& view = view_;
+        return with_etag(known, query.without_bids, view.last_event_index(),
+                         [&] { return list_answer(loop_, view, query); });
+    });
+}
+
+void AuctionsAPI::read(const JSONRequest& request, const Responder& respond) {
+    const bool may_be_forgotten =
+        view_.complete_after() != 0 && view_.find(auction_id_of(request)) == nullptr;
+    if (may_be_forgotten) return read_forgotten(request, respond);
+    when_current(request, respond,
+                 [this, id = auction_id_of(request), without_bids = read_without_bids(request),
+                  known = known_tags(request)]() -> Response {
+                     const auto entry = view_.find_entry(id);
+                     if (entry == nullptr) return JSONResponse::error(404, "auction not found");
+                     return with_etag(known, without_bids, entry->changed_index, [&] {
+                         return auction_answer(loop_, {entry, &entry->document},
+                                               entry->document.current(), without_bids);
+                     });
+                 });
+}
+
+void AuctionsAPI::read_forgotten(const JSONRequest& request, const Responder& respond) {
+    const auto add_etag = [this, respond, known = known_tags(request),
+                           without_bids = read_without_bids(request)](Response answer) {
+        const auto changed = answer.headers.find(changed_header);
+        const auto index = changed ? parse_number<std::uint64_t>(*changed) : std::nullopt;
+        answer.headers.remove(changed_header);
+        if (!index || answer.status != 200) return respond(std::move(answer));
+        respond(with_etag(known, without_bids, *index, [&answer] { return std::move(answer); }));
+    };
+    relay_.read_linearizable(request, Responder(lifetime_.guard(add_etag)));
+}
+
+void AuctionsAPI::when_current(const JSONRequest& request, const Responder& respond,
+                               std::function<Response()> render) {
+    const auto min_index = request.query_number("min_index", ~0ULL).value_or(0);
+    const auto index = std::max(min_index, writes_.acknowledged_index());
+    view_.when_reached(index, respond, [this, respond, render = std::move(render)] {
+        Response answer = render();
+        // Report the index of the last public event, because the view's own index would reveal the
+        // number of hidden bids.
+        answer.headers.set("Gavel-Index", std::to_string(view_.last_event_index()));
+        respond(std::move(answer));
+    });
+}
+
+Response AuctionsAPI::with_etag(const Headers& known, bool without_bids, std::uint64_t index,
+                                const std::function<Response()>& render) const {
+    const std::string etag = state_tag(view_.log_part_at(index), index, without_bids);
+    Response answer = has_current(known, etag) ? not_modified() : render();
+    answer.headers.set("ETag", etag);
+    answer.headers.set("Cache-Control", "no-cache");  // caches must revalidate it
+    answer.headers.set("Vary", "Prefer");
+    return answer;
+}
+
+}  // namespace gavel::gateway

@@ -1,0 +1,60 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+
+#include "common/http/json_request.h"
+#include "common/runtime/lifetime.h"
+#include "common/runtime/scheduler.h"
+#include "services/gateway/backend/auctions_view.h"
+#include "services/gateway/backend/write_path.h"
+#include "services/gateway/health/activity.h"
+#include "services/gateway/house/relay_api.h"
+#include "services/gateway/requests/account_lookup.h"
+
+namespace gavel::gateway {
+
+// The routes of `/api/auctions`. Writes take the write path. Reads are answered from the gateway's
+// view, or by the auction service if the view has forgotten an auction. Loop thread only; borrows
+// everything.
+class AuctionsAPI {
+  public:
+    AuctionsAPI(Scheduler& loop, AuctionsView& view, WritePath& writes, RelayAPI& relay,
+                const Activity& activity)
+        : loop_(loop), view_(view), writes_(writes), relay_(relay), activity_(activity) {}
+
+    void create(const JSONRequest& request, const Responder& respond);
+    void create_many(const JSONRequest& request, const Responder& respond);
+    void edit(const JSONRequest& request, const Responder& respond);
+    void place_bid(const JSONRequest& request, const Responder& respond);
+    void place_bids(const JSONRequest& request, const Responder& respond);
+    // Sends the action of a bidder, which the end of the path names.
+    void send_action(const JSONRequest& request, const Responder& respond);
+    void close(const JSONRequest& request, const Responder& respond);
+    AfterCheck cancel(const JSONRequest& request);
+    AfterCheck correct(const JSONRequest& request);
+
+    void list(const JSONRequest& request, const Responder& respond);
+    void read(const JSONRequest& request, const Responder& respond);
+
+  private:
+    void send_bid(const JSONRequest& request, BidInput&& bid, const Responder& respond);
+    void read_forgotten(const JSONRequest& request, const Responder& respond);
+    // Calls `render` once the view includes ?min_index= and every write that this gateway has
+    // acknowledged; answers 503 when that takes too long.
+    void when_current(const JSONRequest& request, const Responder& respond,
+                      std::function<Response()> render);
+    // The answer of `render` with an ETag of the log entry that made this state; 304 when the
+    // client has it. `known` has the client's If-None-Match.
+    Response with_etag(const Headers& known, bool without_bids, std::uint64_t index,
+                       const std::function<Response()>& render) const;
+
+    Scheduler& loop_;
+    AuctionsView& view_;
+    WritePath& writes_;
+    RelayAPI& relay_;
+    const Activity& activity_;
+    Lifetime lifetime_;
+};
+
+}  // namespace gavel::gateway

@@ -1,0 +1,292 @@
+#include "services/gateway/lots/go_history.h"
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "common/base/json_writer.h"
+#include "common/base/money.h"
+#include "common/http/client/forwarding.h"
+#include "services/contract/json_reader.h"
+#include "services/contract/limits.h"
+
+namespace gavel::gateway {
+namespace {
+
+// An event from the history service. The string views are raw JSON text, and point into the
+// service's response.
+struct StoredEvent {
+    std::uint64_t position = 0;
+    bool is_of_log = false;  // false if a REST client has posted it
+    std::string_view auction_id;
+    std::string_view type;
+    std::string_view payload;
+    std::string_view timestamp;
+    std::string_view bidder;
+    std::string_view amount;
+};
+
+StoredEvent read_stored_event(JSONReader& in) {
+    StoredEvent event;
+    in.object([&](std::string_view name) {
+        if (name == "seq") {
+            event.position = in.whole();
+            return;
+        }
+        const std::string_view value = in.raw();
+        if (name == "id") event.is_of_log = value != "null";
+        if (name == "auction_id") event.auction_id = value;
+        if (name == "event_type") event.type = value;
+        if (name == "payload") event.payload = value;
+        if (name == "timestamp") event.timestamp = value;
+        if (name == "bidder") event.bidder = value;
+        if (name == "amount") event.amount = value;
+    });
+    if (event.position == 0 || event.auction_id.empty() || event.timestamp.empty()) in.fail();
+    return event;
+}
+
+struct StoredPage {
+    std::vector<StoredEvent> events;
+    bool has_next = false;
+};
+
+// Returns nothing if the body is invalid. The result points into `body`.
+std::optional<StoredPage> read_stored_page(std::string_view body) {
+    JSONReader in(body);
+    StoredPage page;
+    bool has_events = false;
+    in.object([&](std::string_view name) {
+        if (name == "events") {
+            has_events = true;
+            in.array([&] { page.events.push_back(read_stored_event(in)); });
+        } else if (in.raw() != "null" && name == "next") {
+            page.has_next = true;
+        }
+    });
+    in.end();
+    if (!in.ok() || !has_events || (page.has_next && page.events.empty())) return std::nullopt;
+    return page;
+}
+
+// Writes the answer's JSON text, which can be taken in parts.
+class GoHistoryText {
+  public:
+    // `with_update` also adds the event's update text, as the second half of the history requires.
+    void add(const StoredEvent& event, bool with_update) {
+        if (!event.is_of_log) return;
+        const std::string payload = JSONReader(event.payload).text();
+        std::string update;
+        if (event.type == R"("created")") {
+            add_entry(event, "auction_created", payload);
+            update = "Auction created: " + payload;
+        } else if (event.type == R"("closed")" || event.type == R"("ended")") {
+            add_entry(event, "auction_closed", payload);
+            update = "Auction closed";
+        } else if (event.type == R"("bid")") {
+            const std::string bidder = JSONReader(event.bidder).text();
+            bool has_point = false;
+            const Money amount{JSONReader(event.amount).decimal(Money::decimals, has_point)};
+            const std::string price = '$' + format_two_decimals(amount);
+            add_entry(event, "bid_placed", bidder + " bid " + price);
+            update = "New highest bid " + price + " by " + bidder;
+        } else {
+            return;  // unknown to these clients
+        }
+        if (with_update) add_entry(event, "update", update);
+    }
+    void end() { text_ += has_entries_ ? R"(],"ok":true})" : R"({"ok":true})"; }
+    std::string take() { return std::exchange(text_, {}); }
+
+  private:
+    void add_entry(const StoredEvent& event, const char* type, const std::string& payload) {
+        text_ += std::exchange(has_entries_, true) ? "," : R"({"history":[)";
+        text_.append(R"({"auction_id":)").append(event.auction_id);
+        text_.append(R"(,"event_type":")").append(type).append(R"(","payload":)");
+        append_json_string(text_, payload);
+        text_.append(R"(,"timestamp":)").append(event.timestamp).append("}");
+    }
+
+    std::string text_;
+    bool has_entries_ = false;
+};
+
+// Reads the position of the first event in a long response from the history service, and leaves the
+// rest unread. The object keeps itself alive until it has finished.
+class FirstPosition : public StreamSink {
+  public:
+    using Found = std::function<void(std::optional<std::uint64_t>)>;
+
+    FirstPosition(Scheduler& scheduler, Found found)
+        : scheduler_(scheduler), found_(std::move(found)) {}
+
+    static void find(Scheduler& scheduler, Response answer, Found found) {
+        const auto sink = std::make_shared<FirstPosition>(scheduler, std::move(found));
+        sink->self_ = sink;
+        if (answer.stream) return answer.stream(sink);
+        sink->write(std::make_shared<const std::string>(std::move(answer.body)));
+        sink->close(false);
+    }
+
+    void write(std::shared_ptr<const std::string> bytes) override {
+        if (self_ == nullptr) return;
+        text_ += *bytes;
+        const auto list = text_.find('[');
+        if (list == std::string::npos) return;
+        JSONReader in(std::string_view(text_).substr(list + 1));
+        const std::uint64_t position = read_stored_event(in).position;
+        if (in.ok()) return finish(position);
+        if (text_.size() > limits::max_body_bytes) finish(std::nullopt);
+    }
+    // Once the first event is read, this reports a backlog, so that the writer pauses until the
+    // sink is closed.
+    std::size_t queued_bytes() const override { return self_ == nullptr ? 1 : 0; }
+    void close(bool) override { finish(std::nullopt); }
+    void on_drain(std::function<void()>) override {}
+    void on_close(std::function<void()> callback) override { on_close_ = std::move(callback); }
+
+  private:
+    void finish(std::optional<std::uint64_t> position) {
+        if (self_ == nullptr) return;
+        // Deferred, because the writer does not expect its callback to run within write().
+        scheduler_.post([self = std::exchange(self_, nullptr), position] {
+            if (const auto closed = std::exchange(self->on_close_, nullptr)) closed();
+            std::exchange(self->found_, nullptr)(position);
+        });
+    }
+
+    Scheduler& scheduler_;
+    Found found_;
+    std::shared_ptr<FirstPosition> self_;
+    std::function<void()> on_close_;
+    std::string text_;
+};
+
+// Serves one GetHistory request. It is kept alive by its pending requests to the history service,
+// and by the callbacks of the client's sink.
+class GoHistory : public std::enable_shared_from_this<GoHistory> {
+  public:
+    GoHistory(Scheduler& scheduler, ServiceClient& history, ServiceRequest all_events)
+        : scheduler_(scheduler), history_(history), all_events_(std::move(all_events)) {}
+
+    void answer(const Responder& respond) {
+        ask_page(0, [self = shared_from_this(), respond](Response answer) {
+            if (answer.status != 200) return respond(std::move(answer));
+            const auto page = read_stored_page(answer.body);
+            if (!page) return respond(unreadable_answer());
+            if (page->has_next) return self->find_start(respond);
+            for (const bool with_update : {false, true}) {
+                for (const auto& event : page->events) self->text_.add(event, with_update);
+            }
+            self->text_.end();
+            respond(JSONResponse::rendered(200, self->text_.take()));
+        });
+    }
+
+  private:
+    void ask_page(std::uint64_t after, std::function<void(Response)> then) {
+        ServiceRequest request = all_events_;
+        request.target +=
+            "&after=" + std::to_string(after) + "&limit=" + std::to_string(limits::go_piece_events);
+        pass_on(history_, "history service", std::move(request), std::move(then));
+    }
+
+    // The response is limited to the newest events, and only the history service knows where they
+    // begin. So request them all as a stream, and read just the first position.
+    void find_start(const Responder& respond) {
+        ServiceRequest request = all_events_;
+        request.takes_stream = true;
+        pass_on(history_, "history service", std::move(request),
+                [self = shared_from_this(), respond](Response answer) {
+                    if (answer.status != 200) return respond(std::move(answer));
+                    FirstPosition::find(
+                        self->scheduler_, std::move(answer),
+                        [self, respond](std::optional<std::uint64_t> first) {
+                            respond(first ? self->stream_after(*first - 1) : unreadable_answer());
+                        });
+                });
+    }
+
+    Response stream_after(std::uint64_t position) {
+        start_ = after_ = position;
+        Response response;
+        response.has_end = true;
+        response.stream = [self = shared_from_this()](const std::shared_ptr<StreamSink>& sink) {
+            self->sink_ = sink;
+            sink->on_close([self] { self->sink_.reset(); });
+            sink->on_drain([self] { self->read_on(); });
+            self->read_on();
+        };
+        return response;
+    }
+
+    void read_on() {
+        const auto sink = sink_.lock();
+        if (sink == nullptr || sink->queued_bytes() > 0 || std::exchange(is_reading_, true)) return;
+        scheduler_.post([self = shared_from_this()] {
+            self->ask_page(self->after_,
+                           [self](const Response& answer) { self->write_page(answer); });
+        });
+    }
+
+    void write_page(const Response& answer) {
+        const auto sink = sink_.lock();
+        if (sink == nullptr) return;
+        const auto page = answer.status == 200 ? read_stored_page(answer.body) : std::nullopt;
+        if (!page) return sink->close(true);
+        const bool is_complete = add_page(*page);
+        sink->write(std::make_shared<const std::string>(text_.take()));
+        if (is_complete) return sink->close();
+        is_reading_ = false;
+        read_on();
+    }
+
+    // Returns true after the last page of the second half. The second half is limited to as many
+    // events as the first, so both list the same events even if new ones were added in between.
+    bool add_page(const StoredPage& page) {
+        for (const auto& event : page.events) {
+            if (left_ == 0) break;
+            text_.add(event, is_second_half_);
+            after_ = event.position;
+            --left_;
+        }
+        if (left_ > 0 && page.has_next) return false;
+        if (std::exchange(is_second_half_, true)) {
+            text_.end();
+            return true;
+        }
+        after_ = start_;
+        left_ = limits::max_history_response_events - left_;
+        return false;
+    }
+
+    Scheduler& scheduler_;
+    ServiceClient& history_;
+    const ServiceRequest all_events_;
+    GoHistoryText text_;
+    std::weak_ptr<StreamSink> sink_;
+    std::uint64_t start_ = 0;  // the position before the first event
+    std::uint64_t after_ = 0;  // the position of the last event in this half
+    std::size_t left_ = limits::max_history_response_events;  // events still allowed in this half
+    bool is_second_half_ = false;
+    bool is_reading_ = false;
+};
+
+}  // namespace
+
+Response unreadable_answer() {
+    return JSONResponse::error(502, "a service gave an answer that cannot be read");
+}
+
+void answer_go_history(Scheduler& scheduler, ServiceClient& history, const JSONRequest& request,
+                       std::uint64_t min_index, const Responder& respond) {
+    const std::string target = "/events?shape=full&min_index=" + std::to_string(min_index);
+    std::make_shared<GoHistory>(scheduler, history, following(request, "GET", target))
+        ->answer(respond);
+}
+
+}  // namespace gavel::gateway

@@ -1,0 +1,181 @@
+#include "services/gateway/lots/images_api.h"
+
+#include <functional>
+#include <utility>
+
+#include "common/base/crypto.h"
+#include "common/http/client/forwarding.h"
+#include "services/contract/limits.h"
+#include "services/gateway/lots/jpeg_copy.h"
+
+namespace gavel::gateway {
+namespace {
+
+constexpr const char* for_ever = "public, max-age=31536000, immutable";
+
+std::string hash_in_path(const JSONRequest& request) {
+    const std::string hash(request.path_parameter("sha256"));
+    if (!digest_from_hex(hash)) throw HTTPError(404, "no such picture");
+    return hash;
+}
+
+// All answers share the bytes. The policy also covers a file that a browser would take for a page.
+Response image_response(const std::string& type, const std::shared_ptr<const std::string>& bytes) {
+    Response response;
+    response.headers.set("Content-Type", type);
+    response.headers.set("Cache-Control", for_ever);
+    response.headers.set("X-Content-Type-Options", "nosniff");
+    response.headers.set("Content-Security-Policy", "default-src 'none'; sandbox");
+    response.has_end = true;
+    response.stream = [bytes](const std::shared_ptr<StreamSink>& sink) {
+        sink->write(bytes);
+        sink->close();
+    };
+    return response;
+}
+
+Response jpeg_response(const std::shared_ptr<const std::string>& jpeg) {
+    if (!jpeg->empty()) return image_response("image/jpeg", jpeg);
+    return JSONResponse::error(409, "this picture is damaged, so it cannot be converted to JPEG");
+}
+
+}  // namespace
+
+void ImagesAPI::upload(const JSONRequest& request, const Responder& respond) {
+    ServiceRequest outgoing = forwarded(request, "/images", request.body());
+    outgoing.headers.set(client_header, client_digest(request));
+    outgoing.idempotent = true;  // the same file twice is one image
+    writes_.send(std::move(outgoing), respond);
+}
+
+void ImagesAPI::remove(const JSONRequest& request, const Responder& respond) {
+    const std::string hash = hash_in_path(request);
+    writes_.send(
+        forwarded(request, "/images/" + hash, {}),
+        [finish = lifetime_.guard([this, hash] { drop(hash); }), respond](Response answer) mutable {
+            if (answer.status == 204) finish();
+            respond(std::move(answer));
+        });
+}
+
+void ImagesAPI::read(const JSONRequest& request, const Responder& respond) {
+    const std::string hash = hash_in_path(request);
+    const Reader reader{respond, request.query("format") == "jpeg"};
+    ++requests_;
+    const auto known = by_hash_.find(hash);
+    if (known != by_hash_.end()) {
+        images_.splice(images_.begin(), images_, known->second);
+        const Image& image = images_.front();
+        if (scheduler_.now_us() - image.checked_us < limits::image_cache_us) {
+            return answer(image, reader);
+        }
+    }
+    // These requests have no rate limit, and must not fill the queue that writes need.
+    if (waiting_.size() >= limits::max_queued_image_tasks && !waiting_.contains(hash)) {
+        return respond(JSONResponse::unavailable("too many pictures are being read, try again"));
+    }
+    auto& waiting = waiting_[hash];
+    waiting.push_back(reader);
+    if (waiting.size() == 1) ask(request, hash);
+}
+
+void ImagesAPI::ask(const JSONRequest& request, const std::string& hash) {
+    ++asked_;
+    ServiceRequest outgoing = forwarded(request, "/images/" + hash, {});
+    outgoing.method = "GET";  // the answer to a HEAD request is kept, too
+    outgoing.idempotent = true;
+    outgoing.takes_stream = false;
+    if (by_hash_.contains(hash)) outgoing.headers.set("If-None-Match", '"' + hash + '"');
+    auctions_.send(std::move(outgoing), lifetime_.guard([this, hash](ServiceResult result) {
+        take(hash, std::move(result));
+    }));
+}
+
+void ImagesAPI::take(const std::string& hash, ServiceResult result) {
+    const auto waiting = waiting_.extract(hash);
+    const auto known = by_hash_.find(hash);
+    const int status = result.ok() ? result.response.status : 503;
+    if (status == 200) {
+        const auto type = result.response.headers.find("Content-Type").value_or("");
+        keep({hash, std::string(type),
+              std::make_shared<const std::string>(std::move(result.response.body)),
+              scheduler_.now_us()});
+    } else if (known != by_hash_.end() && (status == 304 || status >= 500)) {
+        known->second->checked_us = scheduler_.now_us();
+    } else {
+        drop(hash);
+        const Response refusal = passed_back(std::move(result), "auction service");
+        for (const Reader& reader : waiting.mapped()) reader.respond(refusal);
+        return;
+    }
+    const Image image = *by_hash_.at(hash);
+    for (const Reader& reader : waiting.mapped()) answer(image, reader);
+}
+
+void ImagesAPI::keep(Image image) {
+    drop(image.hash);
+    bytes_ += image.size_bytes();
+    images_.push_front(std::move(image));
+    by_hash_.emplace(images_.front().hash, images_.begin());
+    drop_least_used();
+}
+
+void ImagesAPI::drop_least_used() {
+    while (bytes_ > limits::image_cache_bytes) drop(std::string(images_.back().hash));
+}
+
+void ImagesAPI::drop(const std::string& hash) {
+    const auto known = by_hash_.find(hash);
+    if (known == by_hash_.end()) return;
+    bytes_ -= known->second->size_bytes();
+    images_.erase(known->second);
+    by_hash_.erase(known);
+}
+
+void ImagesAPI::answer(const Image& image, const Reader& reader) {
+    if (!reader.wants_jpeg || image.type != "image/webp") {
+        return reader.respond(image_response(image.type, image.bytes));
+    }
+    if (image.jpeg != nullptr) return reader.respond(jpeg_response(image.jpeg));
+    convert(image, reader.respond);
+}
+
+void ImagesAPI::convert(const Image& image, const Responder& respond) {
+    if (!converting_.contains(image.hash)) {
+        const std::function<void(const std::shared_ptr<const std::string>&)> take_result =
+            lifetime_.guard([this, hash = image.hash](const auto& jpeg) { take_jpeg(hash, jpeg); });
+        const bool is_queued =
+            converting_.size() < limits::max_image_conversions &&
+            converter_.submit([&loop = scheduler_, webp = image.bytes, take_result] {
+                const auto jpeg = std::make_shared<const std::string>(jpeg_copy_of(*webp));
+                loop.post([take_result, jpeg] { take_result(jpeg); });
+            });
+        if (!is_queued) {
+            return respond(
+                JSONResponse::unavailable("too many pictures are being converted, try again"));
+        }
+    }
+    converting_[image.hash].push_back(respond);
+}
+
+void ImagesAPI::take_jpeg(const std::string& hash, const std::shared_ptr<const std::string>& jpeg) {
+    const auto known = by_hash_.find(hash);
+    if (known != by_hash_.end()) {
+        known->second->jpeg = jpeg;
+        bytes_ += jpeg->size();
+        drop_least_used();
+    }
+    const auto waiting = converting_.extract(hash);
+    for (const Responder& respond : waiting.mapped()) respond(jpeg_response(jpeg));
+}
+
+void ImagesAPI::append_to(MetricsPage& page) const {
+    page.counter("gavel_image_requests_total", "Requests for pictures.", {}, requests_);
+    page.counter("gavel_image_cache_misses_total",
+                 "Requests for pictures that the gateway has sent to the auction service.", {},
+                 asked_);
+    page.gauge("gavel_image_cache_bytes", "Size of the pictures in the gateway's memory.", {},
+               static_cast<double>(bytes_));
+}
+
+}  // namespace gavel::gateway

@@ -1,0 +1,99 @@
+#include "services/gateway/requests/account_lookup.h"
+
+#include <string>
+#include <utility>
+
+#include "common/base/json.h"
+#include "common/http/client/forwarding.h"
+#include "services/contract/limits.h"
+#include "services/gateway/requests/account_requests.h"
+
+namespace gavel::gateway {
+namespace {
+
+using nlohmann::json;
+
+std::optional<CallerAccount> parse_caller(const json& answer) {
+    const json& number = answer.at("account");
+    if (number.is_null()) return std::nullopt;
+    CallerAccount caller;
+    number.get_to(caller.number);
+    caller.role = parse_role(answer.at("role").get<std::string>()).value_or(Role::bidder);
+    caller.state = parse_account_state(answer.at("state").get<std::string>())
+                       .value_or(AccountState::suspended);
+    caller.has_token = answer.value("has_token", false);
+    caller.is_for_bidding = answer.value("for_bidding", false);
+    caller.is_consignor = answer.value("is_consignor", false);
+    caller.limit = answer.at("limit");
+    caller.committed = answer.at("committed");
+    caller.details = members(answer, {"commitments", "paddle", "merged", "guest_of", "card",
+                                      "may_consent", "card_consents", "held_order", "from_code"});
+    for (const auto& entry : answer.value("guest_of", nlohmann::json::array())) {
+        const bool is_automatic =
+            entry.contains("limit_by_card") || entry.contains("limit_by_ticket");
+        if (entry.at("limit") != 0 && !is_automatic) caller.has_limit_in_sale = true;
+    }
+    return caller;
+}
+
+// The house and callers without a credential need no lookup.
+bool is_known(const Caller& caller) {
+    return caller.is_house || !caller.has_credential();
+}
+
+std::optional<CallerAccount> known_account(const Caller& caller) {
+    return caller.is_house ? std::optional<CallerAccount>(CallerAccount()) : std::nullopt;
+}
+
+}  // namespace
+
+void name_account(const Headers& answer, Headers& headers) {
+    for (const char* name : {account_header, unlimited_header}) {
+        if (const auto value = answer.find(name)) headers.set(name, std::string(*value));
+    }
+}
+
+std::function<void(Response)> with_object(const Responder& respond, UseAnswer then) {
+    return [respond, then = std::move(then)](Response answer) {
+        if (answer.status >= 300) return respond(std::move(answer));
+        const Responder named([respond, headers = answer.headers](Response response) {
+            name_account(headers, response.headers);
+            respond(std::move(response));
+        });
+        try {
+            then(answer.body.empty() ? json::object() : parse_json(answer.body), named);
+        } catch (const HTTPError& error) {
+            named(JSONResponse::error(error));
+        } catch (const json::exception&) {
+            named(JSONResponse::error(502, "a service gave an answer that cannot be read"));
+        }
+    };
+}
+
+void AccountLookup::find(const JSONRequest& request, const Responder& respond, Found then) const {
+    if (is_known(request.caller())) return then(known_account(request.caller()), respond);
+    pass_on(auctions_, "auction service", following(request, "GET", "/caller?level=linearizable"),
+            with_object(respond, [then = std::move(then)](const json& caller, const auto& answer) {
+                then(parse_caller(caller), answer);
+            }));
+}
+
+void AccountLookup::guess(const JSONRequest& request,
+                          std::function<void(const std::optional<CallerAccount>&)> then) const {
+    if (is_known(request.caller())) return then(known_account(request.caller()));
+    ServiceRequest outgoing = following(request, "GET", "/caller");
+    outgoing.timeout_ms = limits::guess_timeout_ms;
+    auctions_.send(std::move(outgoing), [then = std::move(then)](const ServiceResult& result) {
+        std::optional<CallerAccount> caller;
+        try {
+            if (result.ok() && result.response.status == 200) {
+                caller = parse_caller(parse_json(result.response.body));
+            }
+        } catch (const json::exception&) {
+            // The caller remains unknown.
+        }
+        then(caller);
+    });
+}
+
+}  // namespace gavel::gateway

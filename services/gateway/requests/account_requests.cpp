@@ -1,0 +1,47 @@
+#include "services/gateway/requests/account_requests.h"
+
+#include <cmath>
+#include <nlohmann/json.hpp>
+
+#include "common/http/invalid_field.h"
+#include "services/contract/input.h"
+#include "services/gateway/requests/attempt.h"
+
+namespace gavel::gateway {
+
+using nlohmann::json;
+
+AccountNumber account_of(const JSONRequest& request) {
+    const auto number = parse_account(request.path_parameter("account"));
+    if (!number) throw HTTPError(404, "account not found");
+    return *number;
+}
+
+std::string account_path(AccountNumber account) {
+    return "/accounts/" + std::to_string(account);
+}
+
+std::int64_t read_lifetime(const JSONRequest& request, std::int64_t now_us, std::int64_t default_s,
+                           std::int64_t max_s) {
+    constexpr std::int64_t day_s = 86'400;
+    const json& object = request.object();
+    const auto found = object.find("expires_at");
+    if (found == object.end() || found->is_null() || is_done(request)) return default_s;
+    if (!found->is_number()) throw invalid_field("expires_at", "expires_at must be a Unix time");
+    const double seconds = found->get<double>() - static_cast<double>(now_us) / 1e6;
+    if (!(seconds > 0 && seconds <= static_cast<double>(max_s))) {
+        throw invalid_field("expires_at", "expires_at must be in the future, and at most " +
+                                              std::to_string(max_s / day_s) + " days from now");
+    }
+    return static_cast<std::int64_t>(std::ceil(seconds));
+}
+
+json members(const json& object, std::initializer_list<const char*> names) {
+    json result = json::object();
+    for (const char* name : names) {
+        if (const auto found = object.find(name); found != object.end()) result[name] = *found;
+    }
+    return result;
+}
+
+}  // namespace gavel::gateway

@@ -1,0 +1,50 @@
+#include "services/gateway/requests/request_parts.h"
+
+#include <string_view>
+
+#include "common/base/bytes.h"
+#include "common/http/response.h"
+#include "common/http/static_files.h"
+#include "services/contract/input.h"
+
+namespace gavel::gateway {
+
+std::uint64_t auction_id_of(const JSONRequest& request) {
+    const auto id = parse_id(request.path_parameter("auction_id"));
+    if (!id) throw HTTPError(404, "auction not found");
+    return *id;
+}
+
+std::string path_after_api(const JSONRequest& request) {
+    return std::string(request.path().substr(std::string_view("/api").size()));
+}
+
+bool asks_as_guest(const JSONRequest& request) {
+    return request.query_number("as_guest", 1) == 1U;
+}
+
+void answering_refusals(const Responder& respond, const std::function<void()>& work) {
+    try {
+        work();
+    } catch (const HTTPError& error) {
+        respond(JSONResponse::error(error));
+    }
+}
+
+Headers known_tags(const JSONRequest& request) {
+    Headers known;
+    if (const auto tags = request.header("If-None-Match")) {
+        known.add("If-None-Match", std::string(*tags));
+    }
+    return known;
+}
+
+Response with_content_tag(const Headers& known, Response answer) {
+    const std::string etag = '"' + std::to_string(fnv1a(answer.body)) + '"';
+    if (has_current(known, etag)) answer = not_modified();
+    answer.headers.set("ETag", etag);
+    answer.headers.set("Cache-Control", "no-cache");  // caches must revalidate it
+    return answer;
+}
+
+}  // namespace gavel::gateway

@@ -1,0 +1,265 @@
+#include "services/settings/house/house_settings.h"
+
+#include <algorithm>
+#include <stdexcept>
+#include <utility>
+
+#include "common/base/json.h"
+#include "common/http/client/forwarding.h"
+#include "services/node/auction_node.h"
+#include "services/settings/house/saved_setup.h"
+#include "services/settings/house/sealed_secrets.h"
+#include "services/settings/house/start_copy.h"
+#include "services/setup/limits.h"
+
+namespace gavel {
+namespace {
+
+std::vector<std::string> cluster_secrets_of(const Settings& settings) {
+    std::vector<std::string> all{settings.secrets.cluster, settings.secrets.other_cluster};
+    std::erase(all, "");
+    return all;
+}
+
+std::optional<SetupState> setup_state_in(const ServiceResult& result) {
+    if (!result.ok() || result.response.status != 200) return std::nullopt;
+    try {
+        return SetupState::from_json(parse_json(result.response.body));
+    } catch (const nlohmann::json::exception&) {
+        return std::nullopt;
+    }
+}
+
+}  // namespace
+
+HouseSettings::HouseSettings(Parts parts)
+    : parts_(std::move(parts)),
+      cluster_secrets_(cluster_secrets_of(parts_.settings)),
+      house_(parts_.environment.house_values()),
+      own_(parts_.environment.own_values()),
+      start_copy_(house_),
+      environment_(parts_.environment),
+      settings_(parts_.settings) {
+    parts_.host.loop().post(lifetime_.guard([this] { tick(); }));
+}
+
+std::string HouseSettings::backup_folder() const {
+    if (!settings_.backup_dir.empty()) return settings_.backup_dir;
+    const bool is_turned_off = own_.contains("BACKUP_DIR");
+    return state_.setup.wants_backups && !is_turned_off ? settings_.data_dir + "/scheduled-backup"
+                                                        : "";
+}
+
+std::vector<std::string> HouseSettings::missing_secrets() const {
+    return state_.awaits_sealed ? std::vector<std::string>() : opened_.missing_secrets();
+}
+
+std::vector<SetupPart> HouseSettings::disputed_parts() const {
+    std::vector<SetupPart> disputed;
+    const auto is_in_force = [this](const auto& one) {
+        return environment_.source_of(one.first.c_str()) == Environment::Source::page;
+    };
+    for (const SetupPart part : setup_part::of_house) {
+        if (part == setup_part::off_site && has_machine_repository(own_)) continue;
+        if (has_moved_ && std::ranges::any_of(only_part(own_, part), is_in_force)) {
+            disputed.push_back(part);
+        }
+    }
+    return disputed;
+}
+
+void HouseSettings::warn_once(const std::string& text) {
+    if (std::exchange(last_warning_, text) != text) service_logger("gavel")->warn("{}", text);
+}
+
+// ---- Reading -----------------------------------------------------------------------------------
+
+void HouseSettings::tick() {
+    parts_.host.loop().call_after_ms(limits::settings_poll_ms, lifetime_.guard([this] { tick(); }));
+    if (parts_.node != nullptr) {
+        read_node();
+    } else if (!std::exchange(is_polling_, true)) {
+        poll();
+    }
+    keep_start_copy();
+    move_own_values();
+}
+
+// This process may have stored a change that its own node has not applied yet.
+void HouseSettings::read_node() {
+    auto state = parts_.node->setup_state();
+    if (state && state->setup.revision >= state_.setup.revision) take(std::move(*state));
+    if (needs_sealing_) parts_.host.loop().post(lifetime_.guard([this] { move_own_values(); }));
+}
+
+// Any node answers a poll, perhaps from an old state. Only a difference costs a confirmed read.
+void HouseSettings::poll() {
+    const auto done = [this] { is_polling_ = false; };
+    if (!has_state_) return refresh(done);
+    parts_.auctions.send(by_house("GET", "/house_setup?level=none"),
+                         lifetime_.guard([this, done](const ServiceResult& result) {
+                             if (setup_state_in(result).value_or(state_) == state_) return done();
+                             refresh(done);
+                         }));
+}
+
+void HouseSettings::refresh(Task then) {
+    if (parts_.node != nullptr && parts_.node->is_alone()) {
+        read_node();
+        return then();
+    }
+    const auto finish = [this, then = std::move(then)](const ServiceResult& result) {
+        is_refused_ = result.ok() && result.response.status / 100 == 4;
+        if (auto state = setup_state_in(result)) take(std::move(*state));
+        then();
+    };
+    parts_.auctions.send(by_house("GET", "/house_setup?level=linearizable"),
+                         lifetime_.guard(finish));
+}
+
+void HouseSettings::when_known(const std::function<void(bool)>& then) {
+    const auto is_known = [this] { return is_refused_ || (has_state_ && !state_.awaits_sealed); };
+    if (is_known()) return then(true);
+    refresh([is_known, then] { then(is_known()); });
+}
+
+void HouseSettings::take(SetupState state) {
+    if (std::exchange(has_state_, true) && state == state_) return;
+    state_ = std::move(state);
+    if (!state_.is_durable) return;
+    auto [secrets, needs_sealing] = unseal_secrets(parts_.host, cluster_secrets_, state_.sealed);
+    opened_ = {state_.setup, std::move(secrets)};
+    needs_sealing_ = needs_sealing;
+    if (!state_.sealed.empty() && opened_.secrets.empty() && !missing_secrets().empty()) {
+        warn_once(
+            "the secrets from the page Setup cannot be decrypted; if the cluster's secret has "
+            "changed, set OTHER_CLUSTER_TOKEN to the old one before you enter any of them again");
+    }
+
+    // New values must not be combined with old secrets, as in a login at another server.
+    const SettingValues before = house_;
+    house_ = state_.awaits_sealed ? with_parts(before, needing_restart(state_.setup.values))
+                                  : opened_.values();
+    // Accounts stay on even if the log was restored from a time without them.
+    house_.merge(only_part(before, setup_part::access));
+    if (!state_.awaits_sealed) revision_ = state_.setup.revision;
+    put_in_force();
+}
+
+// A part that this process's environment contradicts keeps its values, and holds up no other part.
+void HouseSettings::put_in_force() {
+    const SettingValues wanted = without_unset(with_parts(house_, own_));
+    failure_.clear();
+    for (const SetupPart part : setup_part::all) {
+        SettingValues values = without_part(environment_.page_values(), part);
+        values.merge(only_part(wanted, part));
+        if (values == environment_.page_values()) continue;
+        try {
+            const Environment next = environment_.with_page_values(std::move(values));
+            settings_ = Settings::read(next);
+            environment_ = next;
+            parts_.apply(part, settings_);
+        } catch (const ConfigError& error) {
+            failure_ = error.what();
+            warn_once("a setting from the page Setup cannot be used here: " + failure_);
+        }
+    }
+    keep_start_copy();
+    has_moved_ = false;
+    parts_.host.loop().post(lifetime_.guard([this] { move_own_values(); }));
+}
+
+// The process restarts only after the copy is written. Otherwise it would restart for ever.
+void HouseSettings::keep_start_copy() {
+    if (const SettingValues wanted = needing_restart(house_); wanted != start_copy_) {
+        try {
+            write_start_copy(parts_.host, parts_.settings.secrets_dir, wanted);
+        } catch (const std::runtime_error&) {
+            return warn_once("the house's ACCESS and PUBLIC_URL cannot be written to " +
+                             parts_.settings.secrets_dir +
+                             "; set them in the environment, or choose another SECRETS_DIR");
+        }
+        start_copy_ = wanted;
+    }
+    const bool differs = settings_.access != parts_.settings.access ||
+                         settings_.public_url != parts_.settings.public_url;
+    if (differs && !std::exchange(is_restarting_, true)) parts_.restart();
+}
+
+// ---- Writing -----------------------------------------------------------------------------------
+
+void HouseSettings::change_own_values(const SettingValues& values) {
+    if (values == own_) return;
+    SavedSetup::update(parts_.settings.data_dir, [&](SavedSetup& saved) { saved.values = values; });
+    own_ = values;
+    put_in_force();
+}
+
+// A value leaves setup.json only after the log and the start copy have it, so a kill at any point
+// loses nothing, and the next start continues the move. The leader also seals the secrets again
+// when the cluster's secret is replaced.
+void HouseSettings::move_own_values() {
+    const bool seals = needs_sealing_ && parts_.node != nullptr && parts_.node->leads();
+    const bool is_possible = state_.is_durable && state_.can_change && !state_.awaits_sealed;
+    if ((has_moved_ && !seals) || is_moving_ || is_restarting_ || !is_possible) return;
+    try {
+        const SavedSetup saved = SavedSetup::read(parts_.settings.data_dir);
+        const auto move_into = [this, saved](OpenedSetup& house) {
+            house.replace(only_part(house_, setup_part::access));
+            if (saved.is_chosen) house.choose(own_);
+            if (saved.outage_until_s > house.setup.outage_until_s) {
+                house.setup.outage_from_s = saved.outage_from_s;
+                house.setup.outage_until_s = saved.outage_until_s;
+            }
+            return house.adopt(own_);
+        };
+        OpenedSetup moved = opened_;
+        const SettingValues kept = move_into(moved);
+        if (moved != opened_ || seals) {
+            is_moving_ = true;
+            return change(
+                move_into,
+                Responder(lifetime_.guard([this](const Response&) { is_moving_ = false; })));
+        }
+        if (needing_restart(house_) != start_copy_) return;
+        change_own_values(kept);
+        SavedSetup::update(parts_.settings.data_dir, [](SavedSetup& file) {
+            file.is_chosen = false;
+            file.outage_from_s = file.outage_until_s = 0;
+        });
+        has_moved_ = true;
+    } catch (const std::runtime_error& error) {
+        warn_once(error.what());
+    }
+}
+
+void HouseSettings::store(const Edit& edit, int conflicts, const Responder& respond) {
+    OpenedSetup edited = opened_;
+    edit(edited);
+    const bool has_new_secrets = edited.secrets != opened_.secrets ||
+                                 edited.setup.secret_names != opened_.setup.secret_names;
+    if (state_.awaits_sealed && has_new_secrets) {
+        return respond(JSONResponse::unavailable(
+            "the saved secrets may be on a node that does not answer; start or remove it"));
+    }
+    if (edited == opened_ && !needs_sealing_) return respond(no_content());
+    SetupState next = state_;
+    next.setup = edited.setup;
+    if (edited.secrets != opened_.secrets || needs_sealing_) {
+        next.sealed = seal_secrets(parts_.host, cluster_secrets_, edited.secrets);
+    }
+    ServiceRequest request = by_house("PUT", "/house_setup", json_text(next.to_json()));
+    request.idempotent = true;
+    ++next.setup.revision;
+    const auto finish = [=, this](Response answer) {
+        if (answer.status == 204 && next.setup.revision >= state_.setup.revision) take(next);
+        if (answer.status != 412) return respond(std::move(answer));
+        if (conflicts == limits::max_settings_conflicts) {
+            return respond(JSONResponse::unavailable("others keep changing the settings"));
+        }
+        refresh([=, this] { store(edit, conflicts + 1, respond); });
+    };
+    pass_on(parts_.auctions, "auction service", std::move(request), lifetime_.guard(finish));
+}
+
+}  // namespace gavel

@@ -1,0 +1,73 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <stop_token>
+#include <string>
+
+#include "common/host/host.h"
+#include "common/http/json_request_handler.h"
+#include "common/runtime/lifetime.h"
+#include "services/backup/schedule/backup_download.h"
+#include "services/backup/schedule/backup_schedule.h"
+#include "services/settings/house/outage_watch.h"
+#include "services/setup/setup_report.h"
+
+namespace gavel {
+
+// One process's part in the page Setup. A gateway's SetupService calls it, on the port of a node,
+// of the accounts service or of the backup service, which consists of nothing else.
+//
+//     GET /setup/report     a SetupReport
+//     POST /setup/test      tests settings from this process, as POST /api/setup/test describes
+//     POST /setup/backup    makes the next scheduled backup now
+//     GET /setup/backup     a new backup as an archive
+//
+// Loop thread only; borrows all parts.
+class SetupAgent : public JSONRequestHandler {
+  public:
+    struct Parts {
+        Host& host;
+        const Settings& settings;  // of the start
+        HouseSettings& house;
+        AuctionNode* node;  // null if this process has none
+        ServiceClient& auctions;
+        ServiceClient& accounts;
+    };
+
+    explicit SetupAgent(const Parts& parts);
+    ~SetupAgent() override { shut_down(); }
+    SetupAgent(const SetupAgent&) = delete;
+    SetupAgent& operator=(const SetupAgent&) = delete;
+
+    SetupReport report();
+    // Cancels running tests and backups.
+    void shut_down();
+    void append_to(MetricsPage& page) const;
+
+  private:
+    using Test = std::function<Diagnosis(const std::stop_token& cancelled)>;
+
+    bool uses(SetupPart part) const;
+    Response send_report(const JSONRequest& request);
+    void test(const JSONRequest& request, const Responder& respond);
+    Response back_up_now(const JSONRequest& request);
+    void download(const JSONRequest& request, const Responder& respond);
+
+    void test_repository(const OffSiteSettings& tried, const Responder& respond);
+    Test test_of_folder(const std::string& folder) const;
+    // Runs `work` on the thread, and responds with its result, or with 503 while another
+    // test is running.
+    void run_test(Test work, const Responder& respond);
+
+    const Parts parts_;
+    bool is_testing_ = false;
+    std::stop_source stop_test_;
+    std::unique_ptr<OutageWatch> outages_;       // null without a node
+    std::unique_ptr<BackupDownload> downloads_;  // null unless this process makes backups
+    std::unique_ptr<BackupSchedule> backups_;    // likewise
+    Lifetime lifetime_;
+    std::unique_ptr<Executor> thread_;  // null before the first test; joined first
+};
+
+}  // namespace gavel

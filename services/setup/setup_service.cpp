@@ -1,0 +1,494 @@
+#include "services/setup/setup_service.h"
+
+#include <algorithm>
+#include <set>
+#include <stdexcept>
+#include <utility>
+
+#include "common/base/json.h"
+#include "common/http/client/forwarding.h"
+#include "common/http/invalid_field.h"
+#include "common/http/url.h"
+#include "common/metrics/metrics_page.h"
+#include "services/auction/book/auction_book.h"
+#include "services/backup/schedule/backup_place.h"
+#include "services/contract/input.h"
+#include "services/gateway/requests/account_lookup.h"
+#include "services/node/auction_node.h"
+#include "services/settings/house/house_settings.h"
+#include "services/settings/house/saved_setup.h"
+#include "services/setup/addresses.h"
+#include "services/setup/limits.h"
+#include "services/setup/settings_change.h"
+#include "services/setup/setup_agent.h"
+
+namespace gavel {
+namespace {
+
+// False for a house that has only its first operator.
+bool may_have_printed_codes(const auction::AuctionBook& book) {
+    return book.accounts().last() > 1 || !book.sales().all().empty() || book.created_count() > 0;
+}
+
+// QR codes with such a URL have never worked on another device, so changing the URL breaks none.
+bool is_local_url(const std::string& url) {
+    return url.starts_with("http://localhost:") || url.starts_with("http://127.");
+}
+
+HTTPError cannot_save(const std::runtime_error& error) {
+    return {{409, "not_saved"}, std::string("nothing was changed: ") + error.what()};
+}
+
+nlohmann::json settings_in_force(const SetupReports& reports) {
+    nlohmann::json all = reports.all.front().settings;
+    for (const PageSetting& setting : page_settings) {
+        const nlohmann::json& used = reports.speaking_for_setting(setting.name).settings;
+        if (used.contains(setting.name)) all[setting.name] = used[setting.name];
+    }
+    return all;
+}
+
+std::set<std::string> unset_among(const auto& names, const SetupReports& reports) {
+    std::set<std::string> unset(names.begin(), names.end());
+    std::erase_if(unset, [&reports](const std::string& name) {
+        return reports.speaking_for_setting(name).source_of(name) != Environment::Source::none;
+    });
+    return unset;
+}
+
+}  // namespace
+
+SetupService::SetupService(Parts parts)
+    : JSONRequestHandler("setup"),
+      parts_(std::move(parts)),
+      own_agent_(parts_.host.loop(), parts_.agent),
+      probe_(parts_.host.loop(), limits::report_timeout_ms,
+             [this] {
+                 std::vector<gateway::SharedProbe::Target> targets;
+                 asked_.clear();
+                 for (const auto& other : parts_.others()) {
+                     asked_.push_back(other.address);
+                     targets.push_back({other.client, "/setup/report"});
+                 }
+                 return targets;
+             }),
+      started_us_(parts_.host.wall_clock_us()) {
+    const RoutePolicy here = internal(AnsweredBy::receiver);
+    route("GET", "/setup", here, &SetupService::read);
+    route("GET", "/setup/problems", here, &SetupService::list_problems);
+    route("PATCH", "/setup", here, &SetupService::change);
+    route("POST", "/setup/test", here, &SetupService::test);
+    route("POST", "/setup/backup", here, &SetupService::back_up_now);
+    route("GET", "/setup/backup", here, &SetupService::pass_to_backups);
+    route("POST", "/setup/dismiss", here, &SetupService::dismiss);
+    wait_for_book();
+}
+
+void SetupService::wait_for_book() {
+    constexpr std::int64_t start_check_ms = 100;
+    parts_.host.loop().call_after_ms(start_check_ms, lifetime_.guard([this] {
+        if (!finish_start()) wait_for_book();
+    }));
+}
+
+bool SetupService::finish_start() {
+    const Settings& settings = parts_.settings;
+    if (has_finished_start_ || !settings.has_all_data()) return true;
+    if (!parts_.house.has_state()) return false;
+    has_finished_start_ = true;
+    const auction::AuctionBook& book = parts_.node->house()->live().book();
+    SavedSetup::try_update(settings.data_dir, [&](SavedSetup& saved) {
+        const std::string before = std::exchange(saved.url, settings.public_url);
+        if (saved.former_url == saved.url) {
+            saved.former_url.clear();
+        } else if (before != saved.url && !is_local_url(before) && may_have_printed_codes(book)) {
+            saved.former_url = before;
+        }
+    });
+    return true;
+}
+
+bool SetupService::is_single() const {
+    return parts_.settings.service == Service::all && parts_.settings.raft.join_url.empty() &&
+           (parts_.node == nullptr || parts_.node->is_alone());
+}
+
+bool SetupService::is_fixed(const std::string& name) const {
+    const SetupPart part = page_setting(name).part;
+    return !is_single() && (part == setup_part::address || part == setup_part::machine);
+}
+
+const char* SetupService::read_only_because() const {
+    if (is_single()) return parts_.settings.has_all_data() ? nullptr : "in_memory";
+    if (!parts_.house.state().can_change) return "several_processes";
+    return parts_.house.state().is_durable ? nullptr : "in_memory";
+}
+
+// ---- The other processes -----------------------------------------------------------------------
+
+std::string SetupService::own_name() const {
+    if (is_single()) return "";
+    if (parts_.node == nullptr) return "gateway";
+    for (const auto& member : parts_.node->members()) {
+        const bool is_other = std::ranges::count(asked_, member.address) > 0;
+        if (member.client != nullptr && !is_other) return member.address;
+    }
+    return "";
+}
+
+// While the age is unknown, the copy must be assumed to fall behind.
+void SetupService::note_off_site(const SetupReports& reports) {
+    const nlohmann::json& copy = reports.speaking_for(setup_part::off_site).off_site;
+    const std::int64_t now_s = parts_.host.wall_clock_us() / 1'000'000;
+    const nlohmann::json age =
+        copy.contains("uncopied_seconds") ? copy["uncopied_seconds"] : nlohmann::json();
+    if (age == 0 || (copy.is_null() && !reports.lacks_off_site_copier())) {
+        uncopied_since_s_.reset();
+    } else {
+        uncopied_since_s_ =
+            age.is_number() ? now_s - age.get<std::int64_t>() : uncopied_since_s_.value_or(now_s);
+    }
+}
+
+void SetupService::append_to(MetricsPage& page) const {
+    const std::int64_t now_s = parts_.host.wall_clock_us() / 1'000'000;
+    page.gauge("gavel_off_site_uncopied_seconds",
+               "Age of the oldest change that the off-site copy lacks; 0 if there is none.", {},
+               static_cast<double>(now_s - uncopied_since_s_.value_or(now_s)));
+}
+
+ServiceClient& SetupService::agent_for(const SetupReports& reports, SetupPart part) {
+    for (const auto& other : parts_.others()) {
+        if (other.address == reports.speaking_for(part).process) return *other.client;
+    }
+    return own_agent_;
+}
+
+// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
+void SetupService::ask_processes(const Responder& respond, const UseReports& then) {
+    probe_.read([this, respond, then](const std::vector<gateway::SharedProbe::Answer>& answers) {
+        SetupReports reports{{parts_.agent.report()}};
+        reports.all.front().process = own_name();
+        for (std::size_t i = 0; i < answers.size(); ++i) {
+            auto report = SetupReport::from_json(answers[i].object());
+            if (report) reports.all.emplace_back(std::move(*report)).process = asked_[i];
+        }
+        note_off_site(reports);
+        try {
+            then(reports);
+        } catch (const HTTPError& refusal) {
+            respond(JSONResponse::error(refusal));
+        } catch (const ConfigError& damage) {
+            respond(JSONResponse::error(500, damage.what()));
+        }
+    });
+}
+
+void SetupService::with_reports(const Responder& respond, const UseReports& then) {
+    parts_.house.refresh(lifetime_.guard([this, respond, then] { ask_processes(respond, then); }));
+}
+
+std::vector<SetupPart> SetupService::unknown_parts(const SetupReports& reports) const {
+    std::vector<SetupPart> unknown{setup_part::mail, setup_part::cards};
+    if (parts_.settings.backup_url) {
+        unknown.push_back(setup_part::backup);
+        unknown.push_back(setup_part::off_site);
+    }
+    std::erase_if(unknown,
+                  [&](SetupPart part) { return reports.responsible_for(part) != nullptr; });
+    return unknown;
+}
+
+void SetupService::require_known(const SetupReports& reports, SetupPart part) const {
+    if (std::ranges::count(unknown_parts(reports), part) == 0) return;
+    throw HTTPError(503,
+                    "the service that uses the settings for " + std::string(part) +
+                        " does not answer, try again",
+                    {{"Retry-After", "1"}});
+}
+
+void SetupService::test(const JSONRequest& request, const Responder& respond) {
+    const std::string named = text_member(request.object(), "part");
+    const auto* const part = std::ranges::find(setup_part::all, named);
+    pass_to(part == setup_part::all.end() ? setup_part::machine : *part, request, respond);
+}
+
+// In a cluster, this machine backs up into its folder, but the leader makes the off-site copy.
+void SetupService::back_up_now(const JSONRequest& request, const Responder& respond) {
+    ask_processes(respond, [this, request, respond](const SetupReports& reports) {
+        const SetupReport& copier = reports.speaking_for(setup_part::off_site);
+        if (!copier.off_site.is_null() && &copier != &reports.speaking_for(setup_part::backup)) {
+            agent_for(reports, setup_part::off_site)
+                .send(by_house("POST", "/setup/backup"), [](const ServiceResult&) {});
+        }
+        pass_to_backups(request, respond);
+    });
+}
+
+void SetupService::pass_to_backups(const JSONRequest& request, const Responder& respond) {
+    pass_to(setup_part::backup, request, respond);
+}
+
+void SetupService::pass_to(SetupPart part, const JSONRequest& request, const Responder& respond) {
+    ServiceRequest outgoing =
+        following(request, request.method(), request.target(), request.body());
+    outgoing.timeout_ms = limits::response_timeout_ms;
+    outgoing.takes_stream = true;
+    ask_processes(respond, [this, part, outgoing, respond](const SetupReports& reports) {
+        // Releases up to 0.5, and services with another secret, leave the tests to the gateway.
+        if (read_only_because() == nullptr) require_known(reports, part);
+        agent_for(reports, part).send(outgoing, [respond](ServiceResult result) {
+            const Headers all = result.response.headers;
+            Response response = passed_back(std::move(result), "responsible service");
+            for (const char* name : {"Content-Disposition", "Cache-Control"}) {
+                if (const auto value = all.find(name)) response.headers.set(name, *value);
+            }
+            respond(std::move(response));
+        });
+    });
+}
+
+// ---- Reading -----------------------------------------------------------------------------------
+
+void SetupService::read(const JSONRequest&, const Responder& respond) {
+    with_reports(respond, [this, respond](const SetupReports& reports) {
+        finish_start();
+        advance_start(reports);
+        respond(JSONResponse(200, describe(reports)));
+    });
+}
+
+void SetupService::list_problems(const JSONRequest&, const Responder& respond) {
+    ask_processes(respond, [this, respond](const SetupReports& reports) {
+        nlohmann::json found{{"problems", reports.problems()}, {"backup_service", nullptr}};
+        const auto add = [&found](const char* code) {
+            found["problems"].push_back({{"code", code}, {"subject", ""}});
+        };
+        if (!unset_among(parts_.house.missing_secrets(), reports).empty())
+            add("secrets_unreadable");
+        if (parts_.settings.backup_url) {
+            const bool answers = reports.responsible_for(setup_part::backup) != nullptr;
+            found["backup_service"] = answers;
+            if (!answers) add("backup_service_lost");
+        }
+        respond(JSONResponse(200, found));
+    });
+}
+
+// After a change, clients poll until `started_at` differs. So it advances once all processes that
+// answer have the change in force, also if none has restarted.
+void SetupService::advance_start(const SetupReports& reports) {
+    const auto is_behind = [wanted = parts_.house.state().setup.revision](const SetupReport& one) {
+        return one.revision < wanted;
+    };
+    if (is_restarting_ || !parts_.house.has_state() ||
+        std::ranges::any_of(reports.all, is_behind)) {
+        return;
+    }
+    const SettingValues& values = parts_.house.environment().page_values();
+    if (std::exchange(has_saved_, false) || shown_values_.value_or(values) != values) {
+        started_us_ = std::max(parts_.host.wall_clock_us(), started_us_ + 1'000);
+    }
+    shown_values_ = values;
+}
+
+nlohmann::json SetupService::describe(const SetupReports& reports) {
+    using nlohmann::json;
+    const Settings& settings = parts_.settings;
+    SavedSetup saved = settings.has_all_data() ? SavedSetup::read(settings.data_dir) : SavedSetup();
+    for (const std::string& name : parts_.house.missing_secrets()) saved.to_enter.insert(name);
+    std::set<std::string> disputed;
+    for (const SetupReport& one : reports.all) {
+        if (saved.failure.empty()) saved.failure = one.failure;
+        disputed.insert(one.disputed_parts.begin(), one.disputed_parts.end());
+    }
+    const char* const read_only = read_only_because();
+    json setup{{"settings", settings_in_force(reports)},
+               {"read_only", read_only == nullptr ? json() : json(read_only)},
+               {"read_only_settings", json::array()},
+               {"unknown_parts", unknown_parts(reports)},
+               {"disputed_parts", disputed},
+               {"is_package", is_sandboxed()},
+               {"is_compose", parts_.house.environment().find("PUBLISH_ADDRESS").has_value()},
+               {"started_at", static_cast<double>(started_us_) / 1e6},
+               {"failure", text_or_null(saved.failure)},
+               {"address", describe_address(saved.former_url)},
+               {"mail", reports.speaking_for(setup_part::mail).mail},
+               {"cards", reports.speaking_for(setup_part::cards).cards},
+               {"backup", reports.speaking_for(setup_part::backup).backup},
+               {"off_site", reports.speaking_for(setup_part::off_site).off_site},
+               {"can_download", reports.responsible_for(setup_part::backup) != nullptr},
+               {"to_enter", unset_among(saved.to_enter, reports)},
+               {"outage", nullptr}};
+    for (const PageSetting& setting : page_settings) {
+        if (is_fixed(setting.name)) setup["read_only_settings"].push_back(setting.name);
+    }
+    const HouseSetup& house = parts_.house.state().setup;
+    const std::int64_t since_s = parts_.host.wall_clock_us() / 1'000'000 - house.outage_until_s;
+    if (house.outage_from_s != 0 && since_s < limits::outage_notice_seconds) {
+        setup["outage"] = {{"from", house.outage_from_s}, {"until", house.outage_until_s}};
+    }
+    return setup;
+}
+
+nlohmann::json SetupService::describe_address(const std::string& former_url) const {
+    const Settings& settings = parts_.settings;
+    const bool is_local = has_local_url(settings);
+    nlohmann::json choices = nlohmann::json::array();
+    for (const auto& [address, interface] : wifi_addresses()) {
+        const std::string url = "http://" + ServiceURL{address, settings.frontend_port}.authority();
+        choices.push_back({{"url", url}, {"interface", interface}});
+    }
+    const bool is_loopback = settings.frontend_address().starts_with("127.");
+    return {{"url", settings.public_url},
+            {"local_url", settings.local_dashboard_url()},
+            {"kind", settings.is_on_internet() ? "internet"
+                     : is_local                ? "computer"
+                                               : "wifi"},
+            {"is_port_closed", is_loopback && settings.guard.trusted_proxies.empty()},
+            {"is_lost", is_single() && has_lost_address(parts_.house.environment(), settings)},
+            {"former_url", text_or_null(former_url)},
+            {"choices", std::move(choices)}};
+}
+
+// ---- Changing ----------------------------------------------------------------------------------
+
+Environment SetupService::checked_change(const nlohmann::json& change,
+                                         const SetupReports& reports) const {
+    if (is_restarting_) throw HTTPError(503, "the server restarts", {{"Retry-After", "1"}});
+    if (read_only_because() != nullptr) {
+        throw HTTPError({409, "setup_read_only"},
+                        "settings can be changed here only if the log is on disk, all processes "
+                        "share the cluster's secret, and all nodes are upgraded; until then, "
+                        "change them in the environment of each process");
+    }
+    for (const auto& member : change.items()) {
+        const std::string& name = member.key();
+        if (is_fixed(name)) {
+            throw HTTPError({409, "setup_read_only"},
+                            "with several machines or separate services, " + name +
+                                " is changed in the environment of each process");
+        }
+        require_known(reports, page_setting(name).part);
+        const bool sets_repository = name == "BACKUP_REPOSITORY" && !member.value().is_null();
+        if (sets_repository && reports.responsible_for(setup_part::off_site) == nullptr) {
+            throw no_off_site_copier();
+        }
+        require_unlocked(name, reports.speaking_for_setting(name).source_of(name));
+    }
+    return changed_environment(parts_.house.environment(), change);
+}
+
+void SetupService::change(const JSONRequest& request, const Responder& respond) {
+    with_reports(respond, [this, wanted = request.object(), respond](const SetupReports& reports) {
+        const auto folder = checked_change(wanted, reports).find("BACKUP_DIR");
+        if (!folder || !wanted.contains("BACKUP_DIR")) return save(wanted, reports, respond);
+        const auto finish = [this, wanted, reports](const nlohmann::json& found,
+                                                    const Responder& answer) {
+            if (found.at("cause").is_null()) return save(wanted, reports, answer);
+            throw invalid_field("BACKUP_DIR", "BACKUP_DIR: " + text_member(found, "detail"));
+        };
+        const nlohmann::json body{{"part", "backup"}, {"settings", {{"BACKUP_DIR", *folder}}}};
+        ServiceRequest tested = by_house("POST", "/setup/test", json_text(body));
+        tested.timeout_ms = limits::response_timeout_ms;
+        pass_on(own_agent_, "backup folder", std::move(tested),
+                gateway::with_object(respond, lifetime_.guard(finish)));
+    });
+}
+
+// Checks the change again, because another one may have come during the test of a folder.
+void SetupService::save(const nlohmann::json& change, const SetupReports& reports,
+                        const Responder& respond) {
+    const Environment& present = parts_.house.environment();
+    const Environment changed = checked_change(change, reports);
+    const SettingValues values = values_to_save(present, changed, change);
+    const auto is_decided = [&values](const SetupReport& one) {
+        return std::ranges::any_of(one.disputed_parts, [&values](const std::string& part) {
+            return !only_part(values, part).empty();
+        });
+    };
+    const bool has_effect = changed.page_values() != present.page_values() ||
+                            std::ranges::any_of(reports.all, is_decided);
+    nlohmann::json body{{"settings", settings_in_force(reports)}, {"restarts", has_effect}};
+    const nlohmann::json described = describe_settings(changed);
+    for (const auto& [name, value] : values) body["settings"][name] = described.at(name);
+
+    if (is_single() &&
+        needing_restart(changed.page_values()) != needing_restart(present.page_values())) {
+        save_for_trial(values);
+        respond(JSONResponse(200, body));
+        is_restarting_ = true;
+        return parts_.restart();
+    }
+    const auto finish = [this, values, body, has_effect](const nlohmann::json&,
+                                                         const Responder& answer) {
+        save_on_machine(values);
+        has_saved_ = has_saved_ || has_effect;
+        answer(JSONResponse(200, body));
+    };
+    parts_.house.change([values](OpenedSetup& house) { house.choose(values); },
+                        Responder(gateway::with_object(respond, lifetime_.guard(finish))));
+}
+
+void SetupService::save_for_trial(const SettingValues& values) {
+    try {
+        SavedSetup::update(parts_.settings.data_dir, [&](SavedSetup& saved) {
+            saved.failure.clear();
+            saved.trial_starts = 0;
+            saved.trial = with_parts(parts_.house.own_values(), values);
+        });
+    } catch (const std::runtime_error& error) {
+        throw cannot_save(error);
+    }
+}
+
+// The log has the house's parts of `values` by now, so the file must no longer override them.
+void SetupService::save_on_machine(const SettingValues& values) {
+    if (!parts_.settings.has_all_data()) return;
+    SettingValues own = with_parts(parts_.house.own_values(), values);
+    for (const auto& [name, value] : without_part(values, setup_part::machine)) own.erase(name);
+    try {
+        parts_.house.change_own_values(own);
+    } catch (const std::runtime_error& error) {
+        throw HTTPError({409, "not_saved"},
+                        std::string("this machine's settings were not changed: ") + error.what());
+    }
+    SavedSetup::try_update(parts_.settings.data_dir, [&values](SavedSetup& saved) {
+        saved.failure.clear();
+        for (const auto& [name, value] : values) saved.to_enter.erase(name);
+    });
+}
+
+void SetupService::dismiss(const JSONRequest& request, const Responder& respond) {
+    const std::string notice = text_member(request.object(), "notice");
+    const auto forget = [&notice](SavedSetup& saved) {
+        if (notice == "outage") {
+            saved.outage_from_s = saved.outage_until_s = 0;
+        } else if (notice == "former_url") {
+            saved.former_url.clear();
+        } else if (notice == "to_enter") {
+            saved.to_enter.clear();
+        } else if (notice == "failure") {
+            saved.failure.clear();
+        } else {
+            throw invalid_field("notice", "notice must be outage, former_url, to_enter or failure");
+        }
+    };
+    SavedSetup unsaved;
+    forget(unsaved);
+    try {
+        if (parts_.settings.has_all_data()) SavedSetup::update(parts_.settings.data_dir, forget);
+    } catch (const std::runtime_error& error) {
+        throw cannot_save(error);
+    }
+    // The end of an outage stays, since the lots that wait after it need that time.
+    const auto forget_in_house = [notice](OpenedSetup& house) {
+        if (notice == "outage") house.setup.outage_from_s = 0;
+        if (notice == "to_enter") house.forget_missing_secrets();
+    };
+    parts_.house.refresh(lifetime_.guard(
+        [this, forget_in_house, respond] { parts_.house.change(forget_in_house, respond); }));
+}
+// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
+
+}  // namespace gavel
