@@ -46,7 +46,7 @@ class PieceStream : public std::enable_shared_from_this<PieceStream> {
 
     // The task moves its reference to the stream back to the loop, so that the stream is always
     // destroyed there.
-    Task render_on_disk() {
+    Runnable render_on_disk() {
         return [self = shared_from_this()]() mutable {
             std::string text;
             Piece piece = Piece::lost;

@@ -86,7 +86,7 @@ class CommandLog {
     // milliseconds, to send them in one batch.
     virtual bool may_lack_deferred() const { return false; }
     // Calls `done` when this node has applied those entries, or soon if the owner does not respond.
-    virtual void fetch_deferred(const Task& done) { done(); }
+    virtual void fetch_deferred(const Runnable& done) { done(); }
 
     // Passes the entries from `first` to `last` to `visit` in order. All of them must be applied.
     // Any thread; blocks on the disk. Throws when entries are damaged or no longer stored.

@@ -43,7 +43,7 @@ EventLoop::EventLoop()
 // destructor. So the remaining tasks are destroyed while all members of the loop still exist.
 EventLoop::~EventLoop() {
     for (;;) {
-        std::vector<Task> tasks;
+        std::vector<Runnable> tasks;
         {
             const std::lock_guard lock(mutex_);
             tasks.swap(posted_);
@@ -59,7 +59,7 @@ std::int64_t EventLoop::now_us() const {
     return static_cast<std::int64_t>(time.tv_sec) * 1'000'000 + time.tv_nsec / 1000;
 }
 
-void EventLoop::post(Task task) {
+void EventLoop::post(Runnable task) {
     bool wake = false;
     {
         const std::lock_guard lock(mutex_);
@@ -73,7 +73,7 @@ void EventLoop::post(Task task) {
     }
 }
 
-TimerId EventLoop::call_at(std::int64_t due_us, Task task) {
+TimerId EventLoop::call_at(std::int64_t due_us, Runnable task) {
     return timers_.add(due_us, std::move(task));
 }
 
@@ -132,7 +132,7 @@ void EventLoop::run() {
 }
 
 void EventLoop::run_posted() {
-    std::vector<Task> tasks;
+    std::vector<Runnable> tasks;
     {
         const std::lock_guard lock(mutex_);
         if (!wake_pending_) return;
@@ -144,7 +144,7 @@ void EventLoop::run_posted() {
 
 void EventLoop::run_timers() {
     const std::int64_t now = now_us();
-    while (Task task = timers_.take_due(now)) task();
+    while (Runnable task = timers_.take_due(now)) task();
 }
 
 bool EventLoop::has_posted() {

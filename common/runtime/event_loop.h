@@ -34,8 +34,8 @@ class EventLoop : public Scheduler {
     void stop();
 
     std::int64_t now_us() const override;
-    void post(Task task) override;
-    TimerId call_at(std::int64_t due_us, Task task) override;
+    void post(Runnable task) override;
+    TimerId call_at(std::int64_t due_us, Runnable task) override;
     void cancel(TimerId timer) override;
 
     // Watches the descriptor, or changes its events. Borrows the descriptor and the handler until
@@ -64,7 +64,7 @@ class EventLoop : public Scheduler {
     std::atomic<std::thread::id> thread_;  // set during run()
 
     std::mutex mutex_;  // protects the next two members
-    std::vector<Task> posted_;
+    std::vector<Runnable> posted_;
     bool wake_pending_ = false;
 };
 

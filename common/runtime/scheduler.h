@@ -8,7 +8,7 @@
 
 namespace gavel {
 
-using Task = std::function<void()>;
+using Runnable = std::function<void()>;
 
 // Identifies a pending timer.
 struct TimerId {
@@ -27,15 +27,15 @@ class Scheduler {
     virtual std::int64_t now_us() const = 0;
 
     // Runs the task on the loop, after everything posted before it. Any thread.
-    virtual void post(Task task) = 0;
+    virtual void post(Runnable task) = 0;
 
     // Runs the task on the loop once `now_us() >= due_us`. Loop thread only.
-    virtual TimerId call_at(std::int64_t due_us, Task task) = 0;
+    virtual TimerId call_at(std::int64_t due_us, Runnable task) = 0;
 
     // Does nothing for a timer that has fired or was never set. Loop thread only.
     virtual void cancel(TimerId timer) = 0;
 
-    TimerId call_after_ms(std::int64_t delay_ms, Task task) {
+    TimerId call_after_ms(std::int64_t delay_ms, Runnable task) {
         return call_at(now_us() + delay_ms * 1000, std::move(task));
     }
 };
@@ -44,7 +44,7 @@ class Scheduler {
 // Not thread-safe.
 class Timers {
   public:
-    TimerId add(std::int64_t due_us, Task task) {
+    TimerId add(std::int64_t due_us, Runnable task) {
         const TimerId id{due_us, ++last_serial_};
         tasks_.emplace(id, std::move(task));
         return id;
@@ -61,15 +61,15 @@ class Timers {
     }
 
     // Removes and returns the first task that is due at `now_us`, or an empty task.
-    Task take_due(std::int64_t now_us) {
+    Runnable take_due(std::int64_t now_us) {
         if (tasks_.empty() || tasks_.begin()->first.due_us > now_us) return {};
-        Task task = std::move(tasks_.begin()->second);
+        Runnable task = std::move(tasks_.begin()->second);
         tasks_.erase(tasks_.begin());
         return task;
     }
 
   private:
-    std::map<TimerId, Task> tasks_;
+    std::map<TimerId, Runnable> tasks_;
     std::uint64_t last_serial_ = 0;
 };
 

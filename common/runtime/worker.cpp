@@ -20,7 +20,7 @@ Worker::~Worker() {
     thread_.join();
 }
 
-bool Worker::submit(Task task) {
+bool Worker::submit(Runnable task) {
     {
         const std::lock_guard lock(mutex_);
         if (stopping_ || tasks_.size() >= options_.max_queued) return false;
@@ -36,7 +36,7 @@ void Worker::run() {
         ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), niceness);
     }
     for (;;) {
-        Task task;
+        Runnable task;
         {
             std::unique_lock lock(mutex_);
             changed_.wait(lock, [this] { return !tasks_.empty() || stopping_; });

@@ -18,7 +18,7 @@ class Executor {
   public:
     virtual ~Executor() = default;
     // Returns false, and drops the task, when the queue is full. Any thread.
-    [[nodiscard]] virtual bool submit(Task task) = 0;
+    [[nodiscard]] virtual bool submit(Runnable task) = 0;
 };
 
 struct ThreadOptions {
@@ -35,14 +35,14 @@ class Worker : public Executor {
     Worker(const Worker&) = delete;
     Worker& operator=(const Worker&) = delete;
 
-    [[nodiscard]] bool submit(Task task) override;
+    [[nodiscard]] bool submit(Runnable task) override;
 
   private:
     void run();
 
     const ThreadOptions options_;
     std::mutex mutex_;  // protects the next two members
-    std::deque<Task> tasks_;
+    std::deque<Runnable> tasks_;
     bool stopping_ = false;
     std::condition_variable changed_;
     std::thread thread_;  // last, because it uses the members above

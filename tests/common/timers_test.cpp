@@ -10,7 +10,7 @@ namespace {
 
 // Runs the tasks that are due.
 void fire(Timers& timers, std::int64_t now_us) {
-    while (const Task task = timers.take_due(now_us)) task();
+    while (const Runnable task = timers.take_due(now_us)) task();
 }
 
 TEST_CASE(

@@ -181,10 +181,10 @@ struct CostlySink : FakeSink {
     void write(std::shared_ptr<const std::string> bytes) override {
         scheduler.pass_ms(10);
         FakeSink::write(std::move(bytes));
-        if (const Task then = std::exchange(after_write, nullptr)) scheduler.post(then);
+        if (const Runnable then = std::exchange(after_write, nullptr)) scheduler.post(then);
     }
     testing::ManualScheduler& scheduler;
-    Task after_write;
+    Runnable after_write;
 };
 
 TEST_CASE("the pause after a round depends on its time and on the bids that came during it") {

@@ -23,7 +23,7 @@ using testing::ask;
 // all their results are known.
 class PostedFromThreads : public testing::ManualScheduler {
   public:
-    void post(Task task) override {
+    void post(Runnable task) override {
         const std::lock_guard lock(mutex_);
         ManualScheduler::post(std::move(task));
     }

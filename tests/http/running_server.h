@@ -14,7 +14,7 @@ namespace gavel::testing {
 class RunningServer {
   public:
     explicit RunningServer(HTTPServer::Options options = {}, ClusterTLS* tls = nullptr) {
-        handler.post = [this](Task task) { thread.loop().post(std::move(task)); };
+        handler.post = [this](Runnable task) { thread.loop().post(std::move(task)); };
         thread.on_loop(
             [&] { server_ = std::make_unique<HTTPServer>(thread.loop(), handler, options, tls); });
     }

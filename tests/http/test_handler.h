@@ -32,7 +32,7 @@ class TestHandler : public JSONRequestHandler {
     int streams_gone = 0;
     std::string last_request_id;
     std::string last_target;
-    std::function<void(Task)> post;  // for /soon
+    std::function<void(Runnable)> post;  // for /soon
 
     static constexpr auto hello_body = R"({"hello":"world"})";
 

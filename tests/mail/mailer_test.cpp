@@ -107,8 +107,8 @@ TEST_CASE("mails that somebody awaits come first, and others leave places for th
 
 // Runs its task when the test says so.
 struct HeldExecutor : Executor {
-    static inline Task held;
-    bool submit(Task task) override {
+    static inline Runnable held;
+    bool submit(Runnable task) override {
         held = std::move(task);
         return true;
     }

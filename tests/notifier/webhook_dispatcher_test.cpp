@@ -28,7 +28,7 @@ using testing::page;
 class Thread : public Executor {
   public:
     explicit Thread(testing::ManualExecutor*& tasks) : tasks_(tasks) {}
-    bool submit(Task task) override { return tasks_->submit(std::move(task)); }
+    bool submit(Runnable task) override { return tasks_->submit(std::move(task)); }
 
   private:
     testing::ManualExecutor*& tasks_;

@@ -11,14 +11,14 @@ namespace gavel::testing {
 // An Executor without a thread. The test runs its tasks.
 class ManualExecutor : public Executor {
   public:
-    bool submit(Task task) override {
+    bool submit(Runnable task) override {
         if (full) return false;
         tasks_.push_back(std::move(task));
         return true;
     }
 
     void run_next() {
-        const Task task = std::move(tasks_.front());
+        const Runnable task = std::move(tasks_.front());
         tasks_.pop_front();
         task();
     }
@@ -30,7 +30,7 @@ class ManualExecutor : public Executor {
     bool full = false;
 
   private:
-    std::deque<Task> tasks_;
+    std::deque<Runnable> tasks_;
 };
 
 }  // namespace gavel::testing

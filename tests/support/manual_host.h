@@ -19,7 +19,7 @@ class ManualHost : public TestHost {
     std::unique_ptr<Executor> make_thread(const std::string&, const ThreadOptions&) override {
         struct Thread : Executor {
             explicit Thread(ManualExecutor& shared) : tasks(shared) {}
-            bool submit(Task task) override { return tasks.submit(std::move(task)); }
+            bool submit(Runnable task) override { return tasks.submit(std::move(task)); }
             ManualExecutor& tasks;
         };
         return std::make_unique<Thread>(executor);

@@ -12,8 +12,8 @@ namespace gavel::testing {
 class ManualScheduler : public Scheduler {
   public:
     std::int64_t now_us() const override { return now_us_; }
-    void post(Task task) override { posted_.push_back(std::move(task)); }
-    TimerId call_at(std::int64_t due_us, Task task) override {
+    void post(Runnable task) override { posted_.push_back(std::move(task)); }
+    TimerId call_at(std::int64_t due_us, Runnable task) override {
         return timers_.add(due_us, std::move(task));
     }
     void cancel(TimerId timer) override { timers_.remove(timer); }
@@ -22,10 +22,10 @@ class ManualScheduler : public Scheduler {
     void run_ready() {
         for (;;) {
             if (!posted_.empty()) {
-                const Task task = std::move(posted_.front());
+                const Runnable task = std::move(posted_.front());
                 posted_.pop_front();
                 task();
-            } else if (const Task timer = timers_.take_due(now_us_)) {
+            } else if (const Runnable timer = timers_.take_due(now_us_)) {
                 timer();
             } else {
                 return;
@@ -51,14 +51,14 @@ class ManualScheduler : public Scheduler {
 
   private:
     std::atomic<std::int64_t> now_us_ = 1'000'000;
-    std::deque<Task> posted_;
+    std::deque<Runnable> posted_;
     Timers timers_;
 };
 
 // An Executor that runs each task in submit().
 class InlineExecutor : public Executor {
   public:
-    bool submit(Task task) override {
+    bool submit(Runnable task) override {
         task();
         return true;
     }

@@ -17,14 +17,14 @@ namespace gavel::testing {
 class WaitingScheduler : public Scheduler {
   public:
     std::int64_t now_us() const override { return inner_.now_us(); }
-    void post(Task task) override {
+    void post(Runnable task) override {
         {
             const std::lock_guard lock(mutex_);
             posted_.push_back(std::move(task));
         }
         changed_.notify_one();
     }
-    TimerId call_at(std::int64_t due_us, Task task) override {
+    TimerId call_at(std::int64_t due_us, Runnable task) override {
         return inner_.call_at(due_us, std::move(task));
     }
     void cancel(TimerId timer) override { inner_.cancel(timer); }
@@ -62,7 +62,7 @@ class WaitingScheduler : public Scheduler {
     }
 
   private:
-    std::vector<Task> take(std::chrono::microseconds timeout) {
+    std::vector<Runnable> take(std::chrono::microseconds timeout) {
         std::unique_lock lock(mutex_);
         changed_.wait_for(lock, timeout, [this] { return !posted_.empty(); });
         return std::exchange(posted_, {});
@@ -71,7 +71,7 @@ class WaitingScheduler : public Scheduler {
     ManualScheduler inner_;
     std::mutex mutex_;
     std::condition_variable changed_;
-    std::vector<Task> posted_;
+    std::vector<Runnable> posted_;
 };
 
 }  // namespace gavel::testing

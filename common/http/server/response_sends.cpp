@@ -64,7 +64,7 @@ void ResponseSends::add(std::shared_ptr<Send> send) {
 void ResponseSends::submit() {
     if (waiting_.empty()) return;
     if (thread_ == nullptr) thread_ = std::make_unique<Worker>("responses");
-    const Task run = [&loop = scheduler_, sends = std::exchange(waiting_, {})] {
+    const Runnable run = [&loop = scheduler_, sends = std::exchange(waiting_, {})] {
         for (const auto& send : sends) send->run(loop);
     };
     if (!thread_->submit(run)) run();

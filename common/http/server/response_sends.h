@@ -24,7 +24,7 @@ class ResponseSends {
     class Send {
       public:
         // `on_unsent` runs on the loop if the socket does not accept all bytes.
-        Send(int socket, Task on_unsent) : socket_(socket), on_unsent_(std::move(on_unsent)) {}
+        Send(int socket, Runnable on_unsent) : socket_(socket), on_unsent_(std::move(on_unsent)) {}
 
         // The thread may send these bytes at once, if it still has this object in its queue.
         // REQUIRES: the previous response was taken back
@@ -40,7 +40,7 @@ class ResponseSends {
         std::mutex mutex_;  // is held during the system call, which does not block
         const int socket_;
         std::string bytes_;
-        const Task on_unsent_;
+        const Runnable on_unsent_;
     };
 
     // On a machine with a single CPU no thread is used, and takes_next() is always false.

@@ -253,7 +253,7 @@ bool RaftDriver::may_lack_deferred() const {
 }
 
 // The leader sends all deferred entries with its response to a read.
-void RaftDriver::fetch_deferred(const Task& done) {
+void RaftDriver::fetch_deferred(const Runnable& done) {
     confirm_within(catch_up_timeout_ms, [done](bool) { done(); });
 }
 

@@ -84,7 +84,7 @@ class RaftDriver : public CommandLog {
     // A linearizable read (thesis 6.4).
     void confirm(std::function<void(bool confirmed)> done) override;
     bool may_lack_deferred() const override;
-    void fetch_deferred(const Task& done) override;
+    void fetch_deferred(const Runnable& done) override;
     void read(std::uint64_t first, std::uint64_t last, const Visit& visit) const override;
     std::optional<Snapshot> read_snapshot() const override;
     void drop_entries(std::uint64_t through,

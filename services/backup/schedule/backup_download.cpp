@@ -110,7 +110,7 @@ void BackupDownload::clean_up() {
     }));
 }
 
-void BackupDownload::set_timer(std::int64_t delay_ms, Task task) {
+void BackupDownload::set_timer(std::int64_t delay_ms, Runnable task) {
     host_.loop().cancel(timer_);
     timer_ = host_.loop().call_after_ms(delay_ms, lifetime_.guard(std::move(task)));
 }

@@ -38,7 +38,7 @@ class BackupDownload {
     void send_archive(const Responder& respond);
     void clean_up();
     // Replaces the last timer.
-    void set_timer(std::int64_t delay_ms, Task task);
+    void set_timer(std::int64_t delay_ms, Runnable task);
 
     Host& host_;
     const std::string folder_;

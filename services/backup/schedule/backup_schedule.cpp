@@ -198,7 +198,7 @@ void BackupSchedule::finish_run(const Run& run, const std::string& good_folder) 
 }
 
 // If no mail is sent, the next failure tries again.
-void BackupSchedule::mail_operators(const std::string& reason, const Task& on_sent) {
+void BackupSchedule::mail_operators(const std::string& reason, const Runnable& on_sent) {
     const auto note_mail = [on_sent](const ServiceResult& result) {
         const nlohmann::json outcome = try_parse_json(result.response.body);
         if (!outcome.is_object()) return;

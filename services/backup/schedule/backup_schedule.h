@@ -56,7 +56,7 @@ class BackupSchedule {
     void back_up(const Run& run);
     void finish_backup(const Run& run, BackupRecord record);
     void finish_run(const Run& run, const std::string& good_folder);
-    void mail_operators(const std::string& reason, const Task& on_sent);
+    void mail_operators(const std::string& reason, const Runnable& on_sent);
     void save();
     std::int64_t now_s() const { return parts_.host.wall_clock_us() / 1'000'000; }
 

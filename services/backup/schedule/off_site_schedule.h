@@ -24,7 +24,7 @@ class Repository;
 class OffSiteSchedule {
   public:
     // Mails a failure to the operators, and calls `on_sent` if that succeeds.
-    using Alarm = std::function<void(const std::string& reason, const Task& on_sent)>;
+    using Alarm = std::function<void(const std::string& reason, const Runnable& on_sent)>;
 
     OffSiteSchedule(Host& host, std::string data_dir, Alarm alarm);
     ~OffSiteSchedule() { stop(); }

@@ -188,7 +188,7 @@ ClusterStatus::ClusterStatus(Scheduler& scheduler, ServiceClient& auctions, Node
           return targets;
       }) {}
 
-void ClusterStatus::probe(Task then) {
+void ClusterStatus::probe(Runnable then) {
     probe_.read([this, then = std::move(then)](const auto& answers) {
         answers_ = answers;
         if (!nodes_.empty()) forget_other_clusters(answers_);

@@ -96,7 +96,7 @@ class ClusterStatus {
 
     // Asks all nodes. The functions below use the answers, so they may be called only between
     // `then` and the next probe().
-    void probe(Task then);
+    void probe(Runnable then);
     // Sets `nodes` and `has_database`.
     void add_facts(HealthFacts& facts);
     // Nothing without a cluster, or if no leader answers.

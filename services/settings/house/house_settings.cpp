@@ -103,7 +103,7 @@ void HouseSettings::poll() {
                          }));
 }
 
-void HouseSettings::refresh(Task then) {
+void HouseSettings::refresh(Runnable then) {
     if (parts_.node != nullptr && parts_.node->is_alone()) {
         read_node();
         return then();

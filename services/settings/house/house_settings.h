@@ -35,7 +35,7 @@ class HouseSettings {
     // Call whenever AuctionNode::setup_state() or the leader may have changed.
     void read_node();
     // Reads all changes that were acknowledged so far. Calls `then` also after a failure.
-    void refresh(Task then);
+    void refresh(Runnable then);
     // See AccountsService::AwaitSettings.
     void when_known(const std::function<void(bool)>& then);
 

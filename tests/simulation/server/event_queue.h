@@ -82,13 +82,13 @@ class SimThread {
     SimThread& operator=(const SimThread&) = delete;
 
     // Returns the number of the task, for cancel().
-    std::uint64_t at(std::int64_t time_us, Task task) {
+    std::uint64_t at(std::int64_t time_us, Runnable task) {
         const std::uint64_t serial = ++queue_.last_serial_;
         tasks_.emplace(serial, std::move(task));
         queue_.events_by_time_.push({std::max(time_us, queue_.now_us()), serial, number_});
         return serial;
     }
-    std::uint64_t after(std::int64_t delay_us, Task task) {
+    std::uint64_t after(std::int64_t delay_us, Runnable task) {
         return at(queue_.now_us() + delay_us, std::move(task));
     }
     void cancel(std::uint64_t serial) { const auto cancelled = tasks_.extract(serial); }
@@ -103,7 +103,7 @@ class SimThread {
     EventQueue& queue_;
     const std::size_t number_;
     std::int64_t busy_until_us_ = 0;
-    std::unordered_map<std::uint64_t, Task> tasks_;
+    std::unordered_map<std::uint64_t, Runnable> tasks_;
 };
 
 inline void EventQueue::run_until(std::int64_t end_us) {

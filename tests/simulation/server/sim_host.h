@@ -33,8 +33,8 @@ class SimLoop : public Scheduler {
         return machine_.boot_us + static_cast<std::int64_t>(static_cast<double>(queue_.now_us()) *
                                                             machine_.steady_rate);
     }
-    void post(Task task) override { thread_.after(0, std::move(task)); }
-    TimerId call_at(std::int64_t due_us, Task task) override {
+    void post(Runnable task) override { thread_.after(0, std::move(task)); }
+    TimerId call_at(std::int64_t due_us, Runnable task) override {
         std::int64_t at_us = static_cast<std::int64_t>(
             static_cast<double>(due_us - machine_.boot_us) / machine_.steady_rate);
         while (machine_.boot_us +
@@ -95,7 +95,7 @@ class SimHost : public Host {
         ~Thread() override {
             while (!host_.machine_.disk.detached && !tasks_.empty()) run_next();
         }
-        bool submit(Task task) override {
+        bool submit(Runnable task) override {
             if (tasks_.size() >= options_.max_queued) return false;
             tasks_.push_back(std::move(task));
             const std::int64_t late_us = host_.queue_.between(5, options_.background ? 5'000 : 100);
@@ -107,14 +107,14 @@ class SimHost : public Host {
       private:
         void run_next() {
             if (tasks_.empty()) return;
-            const Task task = std::move(tasks_.front());
+            const Runnable task = std::move(tasks_.front());
             tasks_.pop_front();
             task();
         }
 
         SimHost& host_;
         const ThreadOptions options_;
-        std::deque<Task> tasks_;
+        std::deque<Runnable> tasks_;
         std::int64_t next_us_ = 0;
         SimThread thread_;
     };

@@ -98,7 +98,7 @@ class SimStream : public StreamSink, public std::enable_shared_from_this<SimStre
         on_drain_ = nullptr;
         if (callback) callback();
     }
-    void arrive(Task task) {
+    void arrive(Runnable task) {
         if (reader_.expired()) return;
         arrives_us_ = std::max(arrives_us_ + 1, network_.queue_.now_us() + network_.delay_us());
         reader_loop_->at(arrives_us_, [reader = reader_, task = std::move(task)] {

@@ -511,7 +511,7 @@ void World::next_fault() {
 }
 
 // Ends a fault after this time, or when all faults end.
-void World::undo_after(std::int64_t us, Task undo) {
+void World::undo_after(std::int64_t us, Runnable undo) {
     script_.after(std::min(us, healed_us - queue_.now_us()), std::move(undo));
 }
 

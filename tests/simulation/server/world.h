@@ -201,7 +201,7 @@ class World {
     void build();
     void next_fault();
     void do_fault();
-    void undo_after(std::int64_t us, Task undo);
+    void undo_after(std::int64_t us, Runnable undo);
     void heal();
     void lose_participant();
     void do_database_fault();
