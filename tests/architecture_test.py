@@ -354,6 +354,66 @@ def no_raw_new(path: str, text: str) -> Iterator[Offence]:
             yield Offence(path, line_of(code, found.start()), "make_unique or make_shared, not new")
 
 
+def awaits_plain_calls(path: str, text: str) -> Iterator[Offence]:
+    """g++ 12 destroys temporaries twice if a statement with co_await has braces, a lambda or ?:."""
+    code = code_of(text) if is_cpp(path) else ""
+    for found in re.finditer(r"(?<!operator )\bco_await\b", code):
+        before = re.split(r"[;{}]\s", code[:found.start()])[-1]
+        is_in_condition = re.match(r"\s*(else )?(if|while|switch) \(", before)
+        depth = before.count("(") - before.count(")")
+        if is_in_condition and depth == 0:  # it is in the statement behind the condition
+            before, is_in_condition = before[before.rindex(") "):], None
+        end = found.end()
+        while end < len(code) and code[end] != ";" and not code.startswith(") {\n", end):
+            depth += (code[end] == "(") - (code[end] == ")")
+            if is_in_condition and depth == 0:
+                break
+            end += 1
+        is_in_lambda_call = depth > 1 and code.startswith(") {\n", end)
+        if is_in_lambda_call or re.search(r"[{?]|\[(&|=|this)", before + code[found.end():end]):
+            yield Offence(path, line_of(code, found.start()),
+                          "name braced values, lambdas and ?: before the statement with co_await")
+
+
+_BLOCK = re.compile(r"\b(if|for|while|switch|catch) \($|\b(else|try|do)$|^$|[;{}:]$")
+
+
+def head_of_function(code: str, position: int) -> tuple[str, str]:
+    """Of the innermost function or lambda: the text before its parameters, and the parameters."""
+    def opening(brackets: str, at: int) -> int:
+        depth = 1
+        while depth > 0 and at > 0:
+            at -= 1
+            depth += (code[at] == brackets[1]) - (code[at] == brackets[0])
+        return at
+
+    while position > 0:
+        position = opening("{}", position)
+        head = code[max(position - 200, 0):position].rstrip()
+        close = re.search(r"\)(\s+(const|mutable|override|final|noexcept))*(\s*->[^(){};]*)?$", head)
+        if close is None:
+            if _BLOCK.search(head):
+                continue
+            return head, ""
+        end = max(position - 200, 0) + close.start()
+        begin = opening("()", end)
+        if not _BLOCK.search(code[max(begin - 20, 0):begin + 1]):
+            return code[:begin], code[begin + 1:end]
+    return "", ""
+
+
+def coroutines_take_values(path: str, text: str) -> Iterator[Offence]:
+    """References, views and a lambda's captures dangle after a suspension."""
+    code = code_of(text) if is_cpp(path) else ""
+    for found in re.finditer(r"(?<!operator )\bco_(await|return)\b", code):
+        before, parameters = head_of_function(code, found.start())
+        outside_templates = re.sub(r"std::function<.*?\)>", "", parameters, flags=re.DOTALL)
+        if re.search(r"&|\b(string_view|span|initializer_list)\b", outside_templates):
+            yield Offence(path, line_of(code, found.start()), "a coroutine takes values")
+        elif re.search(r"[^[]\]( *->.*)?$", before[-200:]):
+            yield Offence(path, line_of(code, found.start()), "a coroutine captures nothing")
+
+
 def no_sleep_in_unit_tests(path: str, text: str) -> Iterator[Offence]:
     if is_cpp(path) and path.startswith("tests/") and not path.startswith(NO_UNIT_TESTS):
         yield from _matches(path, text, r"\b(sleep|usleep|nanosleep|sleep_for|sleep_until)\s*\(",
@@ -483,6 +543,10 @@ class TheTree(unittest.TestCase):
 
     def test_no_raw_new(self) -> None:
         self.obeys(no_raw_new)
+
+    def test_coroutines_keep_their_rules(self) -> None:
+        self.obeys(awaits_plain_calls)
+        self.obeys(coroutines_take_values)
 
     def test_unit_tests_do_not_sleep(self) -> None:
         self.obeys(no_sleep_in_unit_tests)
@@ -680,6 +744,27 @@ class TheRules(unittest.TestCase):
         for good in ("// a new one", '"a new one"', "#include <new>", "int new_one;", "renew x",
                      "void* operator new(size_t);"):
             self.assertEqual(self.lines(no_raw_new, "x.cpp", good), [], good)
+
+    def test_awaits_plain_calls(self) -> None:
+        for bad in ("co_await f(Row{1});", "co_await f({1, 2});", "co_await f(a ? b : c);",
+                    "auto x = a ? co_await f() : b;", "co_await f([&] {\n g();\n });",
+                    "co_await f([x](int) {\n g();\n });", "if (co_await f({})) g();",
+                    "co_return R(200, {{a, co_await f()}});", "g(co_await f(), {1});",
+                    "if (a) co_await f({});"):
+            self.assertEqual(self.lines(awaits_plain_calls, "x.cpp", "g();\n" + bad), [2], bad)
+        for good in ("co_await f(g(a), b[1]);", "if (co_await f()) g({1});", "// co_await f({});",
+                     "while (!co_await f()) {\n g({1});\n }", 'co_await f("?{");',
+                     "for (auto& x : co_await f()) {\n g({1});\n }", "if (a ? b : c) co_await f();"):
+            self.assertEqual(self.lines(awaits_plain_calls, "x.cpp", "g({});\n" + good), [], good)
+
+    def test_coroutines_take_values(self) -> None:
+        body = " { if (a) { for (auto& x : y) { try { co_await g(); } catch (E& e) {} } } }"
+        for bad in ("Task<> A::f(const B& b) const", "Task<> f(int a, std::string_view b)",
+                    "auto f = [this](int a) -> Task<>", "auto f = [&]() mutable -> Task<>"):
+            self.assertEqual(self.lines(coroutines_take_values, "x.cpp", bad + body), [1], bad)
+        for good in ("Task<> A::f(B b, const char* c)", "auto f = [](int a) -> Task<>",
+                     "Task<> f(std::function<void(const B&)> g)", "void e(B& b) {} Task<> f()"):
+            self.assertEqual(self.lines(coroutines_take_values, "x.cpp", good + body), [], good)
 
     def test_no_sleep(self) -> None:
         bad = "std::this_thread::sleep_for(1s);"
