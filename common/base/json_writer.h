@@ -10,6 +10,9 @@
 
 namespace gavel {
 
+class JSONList;
+class JSONObject;
+
 // Writes the members of a JSON object one by one, without its braces. Borrows the text.
 class JSONMembers {
   public:
@@ -39,6 +42,14 @@ class JSONMembers {
         begin(name);
         out_ += value ? "true" : "false";
     }
+    void null(std::string_view name) { begin(name) += "null"; }
+    // Null for "".
+    void text_or_null(std::string_view name, std::string_view value) {
+        value.empty() ? null(name) : text(name, value);
+    }
+    // Nothing else may be written until the returned object or list is destroyed.
+    JSONObject object(std::string_view name);
+    JSONList list(std::string_view name);
     // Adds members that are already rendered as JSON. Does nothing for "".
     void members(std::string_view written) {
         if (written.empty()) return;
@@ -72,5 +83,36 @@ class JSONObject : public JSONMembers {
     JSONObject(const JSONObject&) = delete;
     JSONObject& operator=(const JSONObject&) = delete;
 };
+
+// Appends a JSON array to a text; the destructor writes the closing bracket.
+class JSONList {
+  public:
+    explicit JSONList(std::string& out) : out_(out += '[') {}
+    ~JSONList() { out_ += ']'; }
+    JSONList(const JSONList&) = delete;
+    JSONList& operator=(const JSONList&) = delete;
+
+    void text(std::string_view value) { append_json_string(next(), value); }
+    void number(std::int64_t value) { append_number(next(), value); }
+    JSONObject object() { return JSONObject(next()); }
+    // Begins an entry; the caller appends its value.
+    std::string& next() {
+        if (!first_) out_ += ',';
+        first_ = false;
+        return out_;
+    }
+
+  private:
+    std::string& out_;
+    bool first_ = true;
+};
+
+inline JSONObject JSONMembers::object(std::string_view name) {
+    return JSONObject(begin(name));
+}
+
+inline JSONList JSONMembers::list(std::string_view name) {
+    return JSONList(begin(name));
+}
 
 }  // namespace gavel

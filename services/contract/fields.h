@@ -1,7 +1,5 @@
 #pragma once
 
-#include <algorithm>
-#include <cmath>
 #include <cstdint>
 #include <initializer_list>
 #include <nlohmann/json.hpp>
@@ -17,7 +15,8 @@
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 
-// Typed access to the members of a request. All errors are HTTPError 400, and name the field.
+// Typed access to the members of a request, for every service. All errors are HTTPError 400, and
+// name the field.
 namespace gavel {
 
 // A field that is present and not null.
@@ -27,22 +26,12 @@ struct Field {
     std::string path = name;  // for programs, like "fees.premium[0].percent"
 
     // The error to throw if the value cannot be used.
-    HTTPError refusal(const std::string& message) const { return invalid_field(path, message); }
+    HTTPError refusal(const std::string& message) const;
     // An entry of this list. `entry_name` is for error texts.
-    Field entry(std::size_t position, std::string entry_name) const {
-        return {value.at(position), std::move(entry_name), entry_path(path, position)};
-    }
+    Field entry(std::size_t position, std::string entry_name) const;
 
-    bool flag() const {
-        if (!value.is_boolean()) throw refusal(name + " must be true or false");
-        return value.get<bool>();
-    }
-    const std::string& text(std::size_t max_bytes = std::string::npos) const {
-        if (!value.is_string()) throw refusal(name + " must be text");
-        const auto& text = value.get_ref<const std::string&>();
-        if (text.size() <= max_bytes) return text;
-        throw refusal(name + " is longer than " + std::to_string(max_bytes) + " bytes");
-    }
+    bool flag() const;
+    const std::string& text(std::size_t max_bytes = std::string::npos) const;
     // Looks the text up with `find`. Throws with the message `error` if it is unknown.
     template <class Value>
     Value named(std::optional<Value> (*find)(std::string_view), const char* error) const {
@@ -50,36 +39,16 @@ struct Field {
         throw refusal(error);
     }
     // A free name, or an account as "#5".
-    std::string person() const {
-        if (value.is_string()) return text(limits::max_bidder_bytes);
-        if (auto account = person_in_json(value)) return *std::move(account);
-        throw refusal(name + " must be text");
-    }
-    AccountNumber account() const {
-        if (const auto number = account_in_json(value)) return *number;
-        throw refusal(name + " must be the number of an account");
-    }
-    Money money() const { return read_money(value, name, path); }
-    std::int64_t whole_number() const {
-        if (!value.is_number_integer()) throw refusal(name + " must be a whole number");
-        if (value.is_number_unsigned()) {
-            const auto number = value.get<std::uint64_t>();
-            return number > most ? static_cast<std::int64_t>(most)
-                                 : static_cast<std::int64_t>(number);
-        }
-        return value.get<std::int64_t>();
-    }
+    std::string person() const;
+    AccountNumber account() const;
+    Money money() const;
+    std::int64_t whole_number() const;
+    // A list of `least` to `most_entries` entries. Throws with the message `error` for anything
+    // else.
+    const nlohmann::json& list(std::size_t least, std::size_t most_entries,
+                               const std::string& error) const;
     // Converts Unix seconds to microseconds. The rules check other limits.
-    std::int64_t time_us() const {
-        if (!value.is_number()) throw refusal(name + " must be a time in Unix seconds");
-        constexpr double too_late = static_cast<double>(limits::max_opens_at_us) + 1e6;
-        const double wanted_us = std::round(value.get<double>() * 1e6);
-        if (!(wanted_us > 0) || wanted_us >= too_late) {
-            throw refusal(name + " must be a time in Unix seconds, at most " +
-                          std::to_string(limits::max_opens_at_us / 1'000'000));
-        }
-        return static_cast<std::int64_t>(wanted_us);
-    }
+    std::int64_t time_us() const;
 
     // Larger numbers are read as this one, which every rule refuses.
     static constexpr std::uint64_t most = 1'000'000'000'000;
@@ -106,21 +75,11 @@ class Fields {
         if (!object_.is_object()) throw field.refusal(field.name + " must be an object");
     }
 
-    std::optional<Field> find(const char* name) const {
-        const auto found = object_.find(name);
-        if (found == object_.end() || found->is_null()) return std::nullopt;
-        return Field{*found, name + suffix_, member_path(path_, name)};
-    }
-    Field at(const char* name) const {
-        const auto field = find(name);
-        if (!field) throw refusal(name, name + suffix_ + " is required");
-        return *field;
-    }
+    std::optional<Field> find(const char* name) const;
+    Field at(const char* name) const;
 
     // The error about a member, which may be absent.
-    HTTPError refusal(std::string_view name, const std::string& message) const {
-        return invalid_field(member_path(path_, name), message);
-    }
+    HTTPError refusal(std::string_view name, const std::string& message) const;
 
     // Reads a field of an edit. If it is absent, `wanted` stays unchanged. If it is null, `wanted`
     // is set to the default of its type.
@@ -136,12 +95,7 @@ class Fields {
     void allow_only(std::initializer_list<std::string_view> known) const {
         allow_only(std::span(known.begin(), known.size()));
     }
-    void allow_only(std::span<const std::string_view> known) const {
-        for (const auto& [name, value] : object_.items()) {
-            if (std::find(known.begin(), known.end(), name) != known.end()) continue;
-            throw api::unknown_field(name, path_, suffix_, known);
-        }
-    }
+    void allow_only(std::span<const std::string_view> known) const;
 
   private:
     const nlohmann::json& object_;

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "common/base/json.h"
+#include "common/base/json_writer.h"
 
 namespace gavel {
 namespace {
@@ -99,6 +100,24 @@ TEST_CASE("append_json_seconds() formats times like a Python float") {
         {std::numeric_limits<std::int64_t>::min(), "-9223372036854.775808"},
     };
     for (const auto& row : rows) CHECK(seconds(row.time_us) == row.expected);
+}
+
+TEST_CASE("objects and lists nest, with commas only between their entries") {
+    std::string text;
+    {
+        JSONObject object(text);
+        object.text_or_null("none", "");
+        object.list("empty");
+        object.object("inner").text_or_null("name", "Ann");
+        JSONList list = object.list("mixed");
+        list.object().null("a");
+        list.object();
+        list.number(-1);
+        list.text("b");
+        JSONList(list.next()).number(2);
+    }
+    CHECK(text ==
+          R"({"none":null,"empty":[],"inner":{"name":"Ann"},"mixed":[{"a":null},{},-1,"b",[2]]})");
 }
 
 }  // namespace

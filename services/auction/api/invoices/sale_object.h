@@ -26,10 +26,7 @@ class SaleObject : public JSONObject {
         append_units(begin(name), value, sale_.details.currency);
     }
     void percent(std::string_view name, Percent value) { append_percent(begin(name), value); }
-    void text_or_null(std::string_view name, const std::string& value) {
-        if (!value.empty()) return text(name, value);
-        begin(name) += "null";
-    }
+    using JSONObject::list;
     // Writes an array with one object for each item. `each(object, item)` adds its members.
     void list(std::string_view name, const auto& items, const auto& each) {
         begin(name) += '[';
