@@ -134,6 +134,14 @@ void JSONRequest::clear_path_parameters() {
     further_parameters_.clear();
 }
 
+void JSONRequest::set_response_header(std::string_view name, std::string_view value) const {
+    if (response_headers_) response_headers_->set(name, value);
+}
+
+std::shared_ptr<const Headers> JSONRequest::collect_response_headers() {
+    return response_headers_ = std::make_shared<Headers>();
+}
+
 std::optional<std::string> JSONRequest::query(std::string_view name) const {
     const auto mark = target_.find('?');
     if (mark == std::string::npos) return std::nullopt;

@@ -11,6 +11,7 @@
 
 #include "common/http/caller.h"
 #include "common/http/headers.h"
+#include "common/http/preferences.h"
 #include "common/http/response.h"
 
 namespace gavel {
@@ -117,8 +118,14 @@ class JSONRequest {
         if (route_note_) *route_note_ = route;
     }
 
+    // For a step of a task: sets a header in the response, whatever that will be. All copies of the
+    // request share these headers. Does nothing unless RequestTasks answers the request.
+    void set_response_header(std::string_view name, std::string_view value) const;
+    // For RequestTasks: begins a new set of these headers.
+    std::shared_ptr<const Headers> collect_response_headers();
+
     // The client asks for a short response, without the list of bids (RFC 7240, return=minimal).
-    bool prefers_minimal() const { return headers_.has_token("Prefer", "return=minimal"); }
+    bool prefers_minimal() const { return prefers(headers_, "return", "minimal"); }
 
   private:
     std::string method_;
@@ -138,6 +145,7 @@ class JSONRequest {
     mutable std::shared_ptr<const nlohmann::json> object_;
     std::shared_ptr<const RequestContext> context_;
     std::shared_ptr<Trace> trace_;
+    std::shared_ptr<Headers> response_headers_;
 };
 
 // Throws HTTPError 400 if the body is JSON above limits::max_usual_json_values or max_json_members.

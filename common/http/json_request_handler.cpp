@@ -6,11 +6,20 @@ JSONRequestHandler::JSONRequestHandler(std::string service)
     : service_(std::move(service)),
       router_(service_),
       without_route_(fallback(AnsweredBy::receiver,
-                              std::bind_front(&JSONRequestHandler::handle_without_route, this))) {}
+                              std::bind_front(&JSONRequestHandler::handle_without_route, this))),
+      request_tasks_(request_logger()) {}
 
 void JSONRequestHandler::handle(JSONRequest&& request, Responder respond) const {
     const Router::Route* const selected = router_.select(request);
     (selected != nullptr ? *selected : without_route_).answer(request, respond);
+}
+
+void JSONRequestHandler::route_task(std::string_view method, std::string_view pattern,
+                                    const RoutePolicy& policy, RequestTasks::Handler handler) {
+    router_.add(method, pattern, policy,
+                [this, handler = std::move(handler)](const auto& request, const auto& respond) {
+                    request_tasks_.answer(request, respond, handler);
+                });
 }
 
 Router::Route JSONRequestHandler::fallback(AnsweredBy node, Router::Action action) const {

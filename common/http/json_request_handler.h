@@ -14,6 +14,7 @@
 #include "common/http/headers.h"
 #include "common/http/json_request.h"
 #include "common/http/response.h"
+#include "common/http/routing/request_tasks.h"
 #include "common/http/routing/router.h"
 #include "common/logging/logging.h"
 #include "common/metrics/metrics_page.h"
@@ -26,12 +27,14 @@ namespace gavel {
 //     route("POST", "/auctions/<auction_id>/bid", internal(AnsweredBy::leader),
 //           &BidsHandler::place_bid);
 //
-// The member function either returns its response, or takes a Responder and may respond later:
+// The member function returns its response, or a task if it has to wait. One that needs no task,
+// such as a bid, can take a Responder instead, and respond later:
 //
 //     Response list_auctions(const JSONRequest&);
+//     Task<Response> merge_accounts(JSONRequest);
 //     void place_bid(const JSONRequest&, const Responder&);
 //
-// The request is destroyed when the member function returns. Loop thread only.
+// A borrowed request is destroyed when the member function returns. Loop thread only.
 class JSONRequestHandler {
   public:
     // `service` is the name in log lines and metrics.
@@ -71,6 +74,21 @@ class JSONRequestHandler {
                     });
     }
 
+    // `Request` is JSONRequest for a coroutine, and else a reference to it.
+    template <class Handler, class Request>
+    void route(std::string_view method, std::string_view pattern, const RoutePolicy& policy,
+               Task<Response> (Handler::*member)(Request)) {
+        auto* self = static_cast<Handler*>(this);
+        route_task(method, pattern, policy,
+                   [self, member](const JSONRequest& request) { return (self->*member)(request); });
+    }
+    void route_task(std::string_view method, std::string_view pattern, const RoutePolicy& policy,
+                    RequestTasks::Handler handler);
+
+    // The tasks of the routes. They outlast the members of a subclass, so a subclass that owns
+    // parts on which they wait clears them in its destructor.
+    RequestTasks& request_tasks() const { return request_tasks_; }
+
     // Adds `GET /livez`, which always answers 200, and `GET /readyz`, which answers with
     // `readiness`.
     void add_health_routes(std::function<Response()> readiness = [] { return ready_unless(""); });
@@ -89,6 +107,7 @@ class JSONRequestHandler {
     std::string service_;
     Router router_;
     const Router::Route without_route_;
+    mutable RequestTasks request_tasks_;
 };
 
 }  // namespace gavel

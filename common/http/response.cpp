@@ -108,6 +108,11 @@ ErrorStatus::ErrorStatus(int general)
       code(general_code(general)),
       is_in_body(general != 400 && general != 404 && general != 405 && general != 409) {}
 
+HTTPError::HTTPError(Response refusal)
+    : std::runtime_error(refusal.body),
+      status_(refusal.status),
+      refusal_(std::make_shared<const Response>(std::move(refusal))) {}
+
 void append_status_line(std::string& out, int status) {
     append_number(out += "HTTP/1.1 ", status);
     out += ' ';
@@ -173,6 +178,11 @@ JSONResponse JSONResponse::error(ErrorStatus status, std::string_view message) {
 }
 
 JSONResponse JSONResponse::error(const HTTPError& error) {
+    if (const Response* const refusal = error.refusal()) {
+        JSONResponse response;
+        static_cast<Response&>(response) = *refusal;
+        return response;
+    }
     auto response = JSONResponse::error(error.status_and_code(), error.what());
     for (const auto& [name, value] : error.headers()) response.headers.add(name, value);
     return response;

@@ -104,13 +104,19 @@ class HTTPError : public std::runtime_error {
   public:
     HTTPError(ErrorStatus status, const std::string& message, Headers headers = {})
         : std::runtime_error(message), status_(status), headers_(std::move(headers)) {}
+    // Another service's refusal, which the client receives with its status, headers and body.
+    explicit HTTPError(Response refusal);
+
     int status() const { return status_.status; }
     const ErrorStatus& status_and_code() const { return status_; }
     const Headers& headers() const { return headers_; }
+    // Null unless the error is another service's refusal.
+    const Response* refusal() const { return refusal_.get(); }
 
   private:
     ErrorStatus status_;
     Headers headers_;
+    std::shared_ptr<const Response> refusal_;
 };
 
 inline HTTPError bad_request(const std::string& message) {

@@ -81,6 +81,8 @@ Framed frame(std::string_view bytes, std::size_t piece_bytes) {
         const JSONRequest request = parser.take();
         require(request.target().size() <= limits::max_target_bytes, "targets are limited");
         require(request.body().size() <= limits::max_body_bytes, "bodies are limited");
+        require(!request.prefers_minimal() || request.header("Prefer").has_value(),
+                "only the header Prefer states a preference");
         framed.requests.push_back(
             {request.method(), request.target(), request.body(), request.headers(), keep_alive});
         if (!keep_alive) return framed;

@@ -1,6 +1,7 @@
 #include "common/http/client/forwarding.h"
 
 #include "common/base/bytes.h"
+#include "common/base/json.h"
 #include "common/http/headers.h"
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
@@ -104,6 +105,16 @@ Response passed_back(ServiceResult&& result, std::string_view service) {
     if (!result.ok()) return response_for(result.failure, std::string(service));
     result.response.headers.keep_only(passed_back_headers);
     return std::move(result.response);
+}
+
+Task<Response> pass_on(ServiceClient& client, const char* service, ServiceRequest request) {
+    return task_from<Response>(
+        [&](const auto& done) { pass_on(client, service, std::move(request), done); });
+}
+
+nlohmann::json object_of(Response response) {
+    if (response.status >= 300) throw HTTPError(std::move(response));
+    return response.body.empty() ? nlohmann::json::object() : parse_json(response.body);
 }
 
 }  // namespace gavel

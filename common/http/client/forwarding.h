@@ -64,5 +64,11 @@ void pass_on(ServiceClient& client, const char* service, ServiceRequest request,
                     respond(passed_back(std::move(result), service));
                 });
 }
+// The same as a task.
+Task<Response> pass_on(ServiceClient& client, const char* service, ServiceRequest request);
+
+// The JSON of a successful response; an empty body is `{}`. Throws any other response as an
+// HTTPError, so that the client receives it.
+nlohmann::json object_of(Response response);
 
 }  // namespace gavel

@@ -49,6 +49,10 @@ Response response_for(ServiceFailure failure, const std::string& service) {
     return JSONResponse::unavailable("the " + service + " is unavailable, try again");
 }
 
+Task<ServiceResult> ServiceClient::call(ServiceRequest request) {
+    return task_from<ServiceResult>([&](const auto& done) { send(std::move(request), done); });
+}
+
 bool continue_trace(ServiceRequest& request, ServiceClient::Callback& callback) {
     auto trace = std::exchange(request.trace, nullptr);
     if (trace->is_finished()) return false;

@@ -14,6 +14,7 @@
 #include "common/limits.h"
 #include "common/runtime/deadlines.h"
 #include "common/runtime/scheduler.h"
+#include "common/runtime/task.h"
 
 namespace gavel {
 
@@ -80,6 +81,8 @@ class ServiceClient {
 
     virtual ~ServiceClient() = default;
     virtual void send(ServiceRequest request, Callback callback) = 0;
+    // The same as a task.
+    Task<ServiceResult> call(ServiceRequest request);
 };
 
 // For the clients that transmit requests: asks the called service to trace the request, and wraps

@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "common/http/routing/request_tasks.h"
 #include "common/http/routing/route_metrics.h"
 #include "common/http/url.h"
 
@@ -151,19 +152,10 @@ void Router::Route::answer(const JSONRequest& request, const Responder& respond)
                                .path = request.path(),
                                .client = request.client()};
     const RequestLogScope scope(logged);
-    const auto fail = [&](std::string_view reason) {
-        logger->error("request {} {} {} failed: {}", logged.request_id, logged.method, logged.path,
-                      reason);
-        respond(JSONResponse::error(500, "internal error"));
-    };
     try {
         action(request, respond);
-    } catch (const HTTPError& error) {
-        respond(JSONResponse::error(error));
-    } catch (const std::exception& failure) {
-        fail(failure.what());
     } catch (...) {
-        fail("no std::exception");
+        respond(response_to_exception(*logger, request));
     }
 }
 

@@ -35,8 +35,7 @@ class Router {
         Action action;
         const Logger* logger;
 
-        // Runs the action. An HTTPError becomes its status with `{"error": message}`; any other
-        // exception is logged and becomes 500 without details.
+        // Runs the action, and sends response_to_exception() if that throws.
         void answer(const JSONRequest& request, const Responder& respond) const;
     };
 

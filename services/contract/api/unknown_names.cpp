@@ -159,8 +159,7 @@ bool refuses_fields(const Operation& operation) {
 }
 
 bool prefers_strict(const JSONRequest& request) {
-    return request.headers().has_token("Prefer", "handling=strict") ||
-           request.headers().has_token("Prefer", R"(handling="strict")");
+    return prefers(request.headers(), "handling", "strict");
 }
 
 HTTPError unknown_field(std::string_view name, std::string_view object_path,
