@@ -554,32 +554,35 @@ void AuctionHouse::fetch_missing_events(std::uint64_t target) {
         return;
     }
     restored_index_ = target;
-    backfill_.reset();
-    auto fetch = lifetime_.guard([this, target](std::uint64_t reached) {
-        // Another snapshot may have been restored in the meantime.
-        if (restored_index_ != target || feed_->index() < target) return;
-        if (reached < target && log_->is_only_copy()) {
-            service_logger("auction_service")
-                ->error(
-                    "{} lacks old events and auctions, and the log no longer has their entries; "
-                    "run gavel backup, which adds the newest bids to your backup, and restore it",
-                    options_.events_path);
-        }
-        backfill_ =
-            std::make_unique<FeedBackfill>(scheduler(), *store_, *events_thread_,
-                                           FeedBackfill::Stretch{options_.log_id, reached, target},
-                                           options_.next_node, [this] { feed_->resume(); });
-    });
-    // Posted, since the log is not set during construction. The task runs after those that store
-    // older events.
-    scheduler().post(lifetime_.guard([this, target, fetch] {
-        if (log_ == nullptr) return;  // the start has failed, and the process is ending
-        const bool queued = events_thread_->submit([this, &loop = scheduler(), target, fetch] {
-            const std::uint64_t reached = remake_events(*log_, *store_, target, stopping_);
-            loop.post([fetch, reached]() mutable { fetch(reached); });
-        });
-        if (!queued) service_logger("auction_service")->error("the queue of events is full");
-    }));
+    backfill_.clear();
+    backfill_.add(complete_events(target));
+}
+
+Task<> AuctionHouse::complete_events(std::uint64_t target) {
+    // The log is not set during construction. The work below also has to follow the tasks that
+    // store older events.
+    co_await next_turn(scheduler());
+    if (log_ == nullptr) co_return;  // the start has failed, and the process is ending
+    const auto remake = [this, target] { return remake_events(*log_, *store_, target, stopping_); };
+    std::uint64_t reached = 0;
+    try {
+        reached = co_await run_on(*events_thread_, scheduler(), remake);
+    } catch (const ThreadBusy&) {
+        service_logger("auction_service")->error("the queue of events is full");
+        co_return;
+    }
+    if (feed_->index() < target) co_return;
+    if (reached < target && log_->is_only_copy()) {
+        service_logger("auction_service")
+            ->error(
+                "{} lacks old events and auctions, and the log no longer has their entries; "
+                "run gavel backup, which adds the newest bids to your backup, and restore it",
+                options_.events_path);
+    }
+    FeedBackfill backfill(scheduler(), *store_, *events_thread_, {options_.log_id, reached, target},
+                          options_.next_node);
+    co_await backfill.run();
+    feed_->resume();
 }
 
 void AuctionHouse::watch_for_damage() {
@@ -606,48 +609,41 @@ void AuctionHouse::watch_for_damage() {
 void AuctionHouse::make_snapshot(std::uint64_t index, SnapshotMade made) {
     assert(live_.book().last_index() == index);
     live_.begin_snapshot();
-    continue_snapshot(index, std::move(made));
+    snapshots_.add(finish_snapshot(index, std::move(made)));
 }
 
-// A start from a snapshot needs the events before it, so they must be on disk first.
-void AuctionHouse::continue_snapshot(std::uint64_t index, SnapshotMade made) {
-    if (!live_.book().has_begun_snapshot()) return made(std::nullopt);  // another one was restored
-    auto state = live_.continue_snapshot(snapshot_step_bytes);
-    if (!state) {
-        scheduler().call_after_ms(
-            0, lifetime_.guard([this, index, made] { continue_snapshot(index, made); }));
-        return;
+Task<> AuctionHouse::finish_snapshot(std::uint64_t index, SnapshotMade made) {
+    std::optional<Pieces> state;
+    // A restored snapshot ends the one that has begun.
+    while (!state && live_.book().has_begun_snapshot()) {
+        state = live_.continue_snapshot(snapshot_step_bytes);
+        if (!state) co_await pause_ms(scheduler(), 0);
     }
-    when_events_are_stored(
-        index,
-        [made = std::move(made),
-         state = std::make_shared<Pieces>(std::move(*state))](bool are_stored) {
-            made(are_stored ? std::optional(std::move(*state)) : std::nullopt);
-        },
-        events_checks);
+    // A start from a snapshot needs the events before it, so they must be on disk first.
+    if (state) {
+        const bool are_stored = co_await wait_for_stored_events(index);
+        if (!are_stored) state.reset();
+    }
+    made(std::move(state));
 }
 
-void AuctionHouse::when_events_are_stored(std::uint64_t index, std::function<void(bool)> then,
-                                          int tries_left) {
-    if (!store_ || feed_->suspended() || tries_left == 0) return then(false);
-    auto next = lifetime_.guard([this, index, then, tries_left](bool is_stored) {
-        if (is_stored) return then(true);
-        scheduler().call_after_ms(events_check_ms, lifetime_.guard([this, index, then, tries_left] {
-            when_events_are_stored(index, then, tries_left - 1);
-        }));
-    });
-    const bool queued = events_thread_->submit([this, &loop = scheduler(), index, next] {
-        bool is_stored = false;
+Task<bool> AuctionHouse::wait_for_stored_events(std::uint64_t index) {
+    const auto sync = [this, index] {
+        if (store_->reached_index() < index) return false;
+        store_->sync();
+        return true;
+    };
+    for (int checks = 0; checks < events_checks && store_ && !feed_->suspended(); ++checks) {
         try {
-            is_stored = store_->reached_index() >= index;
-            if (is_stored) store_->sync();
+            if (co_await run_on(*events_thread_, scheduler(), sync)) co_return true;
+        } catch (const ThreadBusy&) {
+            break;
         } catch (const std::exception& error) {
             service_logger("auction_service")->warn("cannot sync events: {}", error.what());
-            is_stored = false;
         }
-        loop.post([next, is_stored]() mutable { next(is_stored); });
-    });
-    if (!queued) then(false);
+        co_await pause_ms(scheduler(), events_check_ms);
+    }
+    co_return false;
 }
 
 }  // namespace gavel::auction

@@ -14,6 +14,7 @@
 #include "common/log/command_log.h"
 #include "common/log/log_clock.h"
 #include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/command.h"
 #include "services/auction/house/archived_ledgers.h"
@@ -186,10 +187,10 @@ class AuctionHouse : public StateMachine {
     void take_state(const std::string& state);
     void fetch_missing_events(std::uint64_t target);
     void watch_for_damage();
-    // Calls `then` with true when the store has all events up to the index.
-    void when_events_are_stored(std::uint64_t index, std::function<void(bool)> then,
-                                int tries_left);
-    void continue_snapshot(std::uint64_t index, SnapshotMade made);
+    Task<> complete_events(std::uint64_t target);
+    // True when the store has all events up to the index, and false if that takes too long.
+    Task<bool> wait_for_stored_events(std::uint64_t index);
+    Task<> finish_snapshot(std::uint64_t index, SnapshotMade made);
 
     Host& host_;
     const Options options_;
@@ -213,8 +214,7 @@ class AuctionHouse : public StateMachine {
     std::unique_ptr<Executor> archive_thread_;
     ArchivedLedgers ledgers_{*this};
     std::uint64_t restored_index_ = 0;  // of the last restored snapshot
-    std::unique_ptr<FeedBackfill> backfill_;
-    std::size_t logged_days_ = 0;  // whose heads are in the process's log
+    std::size_t logged_days_ = 0;       // whose heads are in the process's log
     std::unique_ptr<Executor> repair_thread_;
 
     // Duties of the log's owner.
@@ -231,7 +231,10 @@ class AuctionHouse : public StateMachine {
     std::vector<std::unique_ptr<Submission>> applied_;
     LockQueue lock_queue_;
 
-    Lifetime lifetime_;  // last: ends before the threads do
+    // These are last, so that they end before the threads do.
+    Lifetime lifetime_;
+    Tasks backfill_;  // at most one
+    Tasks snapshots_;
 };
 
 }  // namespace gavel::auction

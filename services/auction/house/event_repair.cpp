@@ -66,7 +66,6 @@ EventRepair::EventRepair(Parts parts)
 
 EventRepair::~EventRepair() {
     parts_.loop.cancel(check_timer_);
-    parts_.loop.cancel(repair_timer_);
 }
 
 void EventRepair::check_after(std::int64_t delay_ms) {
@@ -87,47 +86,49 @@ void EventRepair::found(const std::string& damage) {
     if (std::exchange(is_damaged_, true)) return;
     service_logger("auction_service")
         ->error("{}; the file is built again from the log or from other nodes", damage);
-    begin();
+    tasks_.add(repair());
 }
 
-void EventRepair::begin() {
-    const std::optional<std::uint64_t> applied = parts_.applied_index();
-    if (!applied) {
-        repair_timer_ = parts_.loop.call_after_ms(log_is_read_check_ms, [this] { begin(); });
-        return;
+Task<> EventRepair::repair() {
+    while (true) {
+        const std::string obstacle = co_await try_to_repair();
+        if (obstacle.empty()) break;
+        give_up(obstacle);
+        co_await pause_ms(parts_.loop, repair_again_ms);
     }
-    const auto reached = std::make_shared<std::uint64_t>(0);
-    const auto remake = [this, &log = parts_.log(), reached, target = *applied] {
+    is_damaged_ = false;
+    parts_.on_repaired();
+}
+
+Task<std::string> EventRepair::try_to_repair() {
+    while (!parts_.applied_index()) co_await pause_ms(parts_.loop, log_is_read_check_ms);
+    const std::uint64_t target = *parts_.applied_index();
+    const auto remake = [this, &log = parts_.log(), target] {
         remove_draft();
         draft_ = std::make_unique<EventStore>(draft_path_, parts_.store.log_id());
-        *reached = remake_events(log, *draft_, target, parts_.stopping);
+        return remake_events(log, *draft_, target, parts_.stopping);
     };
-    run(parts_.background, remake,
-        [this, reached, target = *applied] { fetch_rest(*reached, target); });
-}
-
-void EventRepair::fetch_rest(std::uint64_t reached, std::uint64_t target) {
-    if (reached >= target) return replace();
-    if (parts_.log().is_only_copy()) return give_up("the log cannot supply all of its entries");
-    service_logger("auction_service")
-        ->warn("{} is fetched from other nodes; if none has its events, {}", parts_.store.path(),
-               restore_advice);
-    backfill_ = std::make_unique<FeedBackfill>(
-        parts_.loop, *draft_, parts_.background,
-        FeedBackfill::Stretch{parts_.store.log_id(), reached, target}, parts_.next_node,
-        [this] { replace(); });
-}
-
-void EventRepair::replace() {
-    const auto aside = std::make_shared<std::string>();
-    const auto swap_files = [this, aside] { *aside = parts_.store.replace_by(std::move(draft_)); };
-    run(parts_.store_thread, swap_files, [this, aside] {
-        backfill_.reset();
-        is_damaged_ = false;
+    const auto swap_files = [this] { return parts_.store.replace_by(std::move(draft_)); };
+    try {
+        const std::uint64_t reached = co_await run_on(parts_.background, parts_.loop, remake);
+        if (reached < target) {
+            if (parts_.log().is_only_copy()) co_return "the log cannot supply all of its entries";
+            service_logger("auction_service")
+                ->warn("{} is fetched from other nodes; if none has its events, {}",
+                       parts_.store.path(), restore_advice);
+            FeedBackfill backfill(parts_.loop, *draft_, parts_.background,
+                                  {parts_.store.log_id(), reached, target}, parts_.next_node);
+            co_await backfill.run();
+        }
+        const std::string aside = co_await run_on(parts_.store_thread, parts_.loop, swap_files);
         service_logger("auction_service")
-            ->info("{} is repaired; the damaged file is kept as {}", parts_.store.path(), *aside);
-        parts_.on_repaired();
-    });
+            ->info("{} is repaired; the damaged file is kept as {}", parts_.store.path(), aside);
+    } catch (const ThreadBusy&) {
+        co_return "too many tasks wait for the disk";
+    } catch (const std::exception& error) {
+        co_return std::string("its repair failed: ") + error.what();
+    }
+    co_return "";
 }
 
 void EventRepair::give_up(const std::string& why) {
@@ -140,25 +141,6 @@ void EventRepair::give_up(const std::string& why) {
         } catch (const StorageError&) {  // the next attempt removes it
         }
     }));
-    repair_timer_ = parts_.loop.call_after_ms(repair_again_ms, [this] { begin(); });
-}
-
-void EventRepair::run(Executor& thread, std::function<void()> work, std::function<void()> then) {
-    auto finish =
-        lifetime_.guard([this, then = std::move(then)](const std::optional<std::string>& failure) {
-            if (failure) return give_up("its repair failed: " + *failure);
-            then();
-        });
-    const bool is_queued = thread.submit([&loop = parts_.loop, work = std::move(work), finish] {
-        std::optional<std::string> failure;
-        try {
-            work();
-        } catch (const std::exception& error) {
-            failure = error.what();
-        }
-        loop.post([finish, failure]() mutable { finish(failure); });
-    });
-    if (!is_queued) give_up("too many tasks wait for the disk");
 }
 
 void EventRepair::remove_draft() {

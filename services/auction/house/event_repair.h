@@ -10,6 +10,7 @@
 #include "common/log/command_log.h"
 #include "common/runtime/lifetime.h"
 #include "common/runtime/scheduler.h"
+#include "common/runtime/task.h"
 #include "common/runtime/worker.h"
 #include "services/auction/house/event_store.h"
 #include "services/auction/house/feed_backfill.h"
@@ -55,12 +56,10 @@ class EventRepair {
   private:
     void check_after(std::int64_t delay_ms);
     void found(const std::string& damage);
-    void begin();
-    void fetch_rest(std::uint64_t reached, std::uint64_t target);
-    void replace();
+    Task<> repair();
+    // Returns why the file stays damaged; "" if it was replaced.
+    Task<std::string> try_to_repair();
     void give_up(const std::string& why);
-    // Runs `work` on the thread and then `then` on the loop, or gives up if `work` throws.
-    void run(Executor& thread, std::function<void()> work, std::function<void()> then);
     void remove_draft();
 
     const Parts parts_;
@@ -68,10 +67,9 @@ class EventRepair {
     bool is_damaged_ = false;
     // The second file. Only tasks on the two threads use it, one at a time.
     std::unique_ptr<EventStore> draft_;
-    std::unique_ptr<FeedBackfill> backfill_;
     TimerId check_timer_;
-    TimerId repair_timer_;
     Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::auction
