@@ -28,28 +28,28 @@ TableLogNode::TableLogNode(Host& host, Settings settings, MakeReader make_reader
 
 // ---- Opening -----------------------------------------------------------------------------------
 
-void TableLogNode::open_soon() {
-    auto opened = lifetime_.guard([this](const auto& contents) { open(*contents); });
-    auto failed = lifetime_.guard([this](const std::string& why) {
-        if (reported_ != why)
-            service_logger("log")->warn("the log's database: {}; trying again", why);
-        reported_ = why;
-        host_.loop().call_after_ms(open_again_ms, lifetime_.guard([this] { open_soon(); }));
-    });
-    auto refused = lifetime_.guard([this](const std::string& why) { on_fatal_(why); });
-    const bool is_queued = opener_->submit([&loop = host_.loop(), database = settings_.database,
-                                            new_log_id = to_hex(host_.random_bytes(log_id_bytes)),
-                                            opened, failed, refused] {
+Task<> TableLogNode::open_when_reachable() {
+    std::optional<LogDatabase::Contents> contents;
+    std::string reported;  // the last error that was logged
+    while (!contents) {
+        const auto read = [database = settings_.database,
+                           new_log_id = to_hex(host_.random_bytes(log_id_bytes))] {
+            return database->open(new_log_id);
+        };
         try {
-            auto contents = std::make_shared<LogDatabase::Contents>(database->open(new_log_id));
-            loop.post([opened, contents]() mutable { opened(contents); });
+            contents = co_await run_on(*opener_, host_.loop(), read);
+        } catch (const ThreadBusy&) {
+            co_return on_fatal_("the queue of the database is full");
         } catch (const UnknownSchema& error) {
-            loop.post([refused, why = std::string(error.what())]() mutable { refused(why); });
+            co_return on_fatal_(error.what());
         } catch (const std::exception& error) {
-            loop.post([failed, why = std::string(error.what())]() mutable { failed(why); });
+            if (std::exchange(reported, error.what()) != error.what()) {
+                service_logger("log")->warn("the log's database: {}; trying again", reported);
+            }
         }
-    });
-    if (!is_queued) on_fatal_("the queue of the database is full");
+        if (!contents) co_await pause_ms(host_.loop(), open_again_ms);
+    }
+    open(*contents);
 }
 
 void TableLogNode::open(const LogDatabase::Contents& contents) {

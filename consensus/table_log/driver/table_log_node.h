@@ -9,7 +9,7 @@
 #include "common/http/client/service_client.h"
 #include "common/http/json_request_handler.h"
 #include "common/log/log_node.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "consensus/table_log/driver/table_log.h"
 
 namespace gavel::table_log {
@@ -30,7 +30,7 @@ class TableLogNode : public LogNode {
 
     TableLogNode(Host& host, Settings settings, MakeReader make_reader);
 
-    void start() override { open_soon(); }
+    void start() override { tasks_.add(open_when_reachable()); }
     CommandLog* log() override { return log_.get(); }
     std::string waits_for() const override {
         return log_ ? "" : "the database of the log does not answer yet";
@@ -50,7 +50,7 @@ class TableLogNode : public LogNode {
     const std::string& log_id() const { return log_id_; }
 
   private:
-    void open_soon();
+    Task<> open_when_reachable();
     void open(const LogDatabase::Contents& contents);
     void connect_members();
     const Member* member(Id node) const;
@@ -58,13 +58,12 @@ class TableLogNode : public LogNode {
     Host& host_;
     const Settings settings_;
     const MakeReader make_reader_;
-    std::string reported_;  // the last error that was logged
     std::string log_id_;
     // By URL. None is deleted, since requests may be under way.
     std::map<std::string, std::unique_ptr<ServiceClient>> clients_;
     std::unique_ptr<TableLog> log_;
     std::unique_ptr<Executor> opener_;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 // The state of the log, in the form in which Raft nodes report theirs:
