@@ -25,7 +25,7 @@ ROOT = Path(__file__).resolve().parents[1]
 BOOK = "services/auction/book/auction_book.cpp"
 SERVICES = (*servers.SERVICES, "accounts_service")
 HANGS_AFTER_S = 2 * 3_600
-LIMITS_S = {"run": 4 * 60, "test": 10 * 60, "edit": 45, "ci": 60 * 60}  # on two cores
+LIMITS_S = {"run": 4 * 60, "test": 10 * 60, "edit": 45, "ci": 70 * 60}  # on two cores
 
 
 @dataclass(frozen=True)

@@ -27,8 +27,8 @@ CAMPAIGN_BUDGET = 30
 STAGE_BUDGETS = {"lint": 4, "tests": 25, "address, undefined": 6}
 # The groups of the stage "tests". A test belongs to the first one whose pattern begins its name.
 GROUPS = (
-    ("browser", r"browser_", 12),
-    ("system", r"system_|client_", 7),
+    ("browser", r"browser_", 8),
+    ("system", r"system_|client_", 11),
     ("releases", r"releases_", 1),
     ("simulations", r"server_|raft_(simulation|seed)", 2),
     ("unit and scripts", r"", 2),

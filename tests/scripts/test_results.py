@@ -96,8 +96,9 @@ class Results(unittest.TestCase):
         self.assertEqual(
             self.budgets("lint\t300\t0\npackages\t6\t0\ntests\t1230\t8\n", 2160),
             ["lint 5.0 4 passed over budget", "packages 0.1 passed", "tests 20.5 25 FAILED (8)",
-             "build 0.5 1", "browser 10.0 12", "system 4.0 7", "releases 2.0 1 over budget",
-             "simulations 2.0 2", "unit and scripts 2.0 2", "total 36.0 35 over budget"])
+             "build 0.5 1", "browser 10.0 8 over budget", "system 4.0 11",
+             "releases 2.0 1 over budget", "simulations 2.0 2", "unit and scripts 2.0 2",
+             "total 36.0 35 over budget"])
 
     def test_a_stage_that_failed_to_build_has_no_groups(self):
         self.assertEqual(self.budgets("tests\t60\t1\n", 60),
