@@ -64,6 +64,8 @@ class TaskHandle {
     TaskHandle& operator=(TaskHandle&& other) noexcept;
     ~TaskHandle();
 
+    bool has_ended() const { return state_->has_ended; }
+
   protected:
     explicit TaskHandle(std::shared_ptr<TaskState> state);
 
