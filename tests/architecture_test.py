@@ -49,7 +49,7 @@ RECORDINGS = re.compile(r"tests/releases/\d")  # as a release wrote them
 VENDOR = "frontend/static/vendor/"  # as npm has them
 VIEWS = "frontend/static/views/"
 BOOK = "services/auction/book/"
-CPP_SUFFIXES = {".h", ".cpp"}
+CPP_SUFFIXES = {".h", ".cpp", ".def"}
 TEXT_SUFFIXES = CPP_SUFFIXES | {".cmake", ".css", ".html", ".js", ".json", ".md", ".mjs", ".py",
                                 ".sh", ".svg", ".toml", ".txt", ".yaml", ".yml"}
 TEXT_NAMES = {"Dockerfile", ".clang-format", ".clang-tidy", ".clangd", ".dockerignore", ".gitignore"}

@@ -22,7 +22,9 @@ SPECIFIC = re.compile(r'\b[45]\d\d,\s*"([a-z_]+)"|(?:\berror_header,|_code =)\s*
 def used_codes() -> set[str]:
     codes = set(GENERAL.findall((ROOT / "common/http/response.cpp").read_text()))
     for folder in ("common", "consensus", "frontend", "services"):
-        for source in (*(ROOT / folder).rglob("*.cpp"), *(ROOT / folder).rglob("*.h")):
+        for source in (ROOT / folder).rglob("*"):
+            if source.suffix not in (".cpp", ".def", ".h"):
+                continue
             text = re.sub(r"//[^\n]*", "", source.read_text())
             codes |= {first or second for first, second in SPECIFIC.findall(text)}
     return codes

@@ -12,9 +12,8 @@ COMMENT = re.compile(r"//.*")
 ASSERTION = re.compile(r"\b(?:CHECK|REQUIRE)\w*\([^;]*;")
 
 
-def declared_codes(header: str) -> set[str]:
-    [body] = re.findall(r"enum class OutcomeCode[^{]*\{(.*?)\}", COMMENT.sub("", header), re.S)
-    return set(re.findall(r"\w+", body))
+def declared_codes(table: str) -> set[str]:
+    return set(re.findall(r"^GAVEL_OUTCOME\((\w+),", table, re.M))
 
 
 def asserted_codes(source: str) -> set[str]:
@@ -24,8 +23,8 @@ def asserted_codes(source: str) -> set[str]:
 
 class OutcomeCodes(unittest.TestCase):
     def test_each_code_is_asserted_by_a_unit_test(self) -> None:
-        header = ROOT / "services/auction/book/outcome.h"
-        untested = declared_codes(header.read_text(encoding="utf-8"))
+        table = ROOT / "services/auction/book/outcome.def"
+        untested = declared_codes(table.read_text(encoding="utf-8"))
         self.assertIn("too_low", untested)
         for source in (ROOT / "tests").glob("*/**/*_test.cpp"):
             untested -= asserted_codes(source.read_text(encoding="utf-8"))
