@@ -8,6 +8,7 @@
 #include "common/base/text.h"
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
+#include "services/contract/fields.h"
 #include "services/contract/json_reader.h"
 #include "services/contract/limits.h"
 #include "services/contract/names.h"
@@ -97,21 +98,13 @@ std::optional<std::string> read_description(const json& object) {
     const auto found = object.find("description");
     if (found == object.end()) return "";
     if (found->is_null()) return std::nullopt;
-    if (!found->is_string()) throw invalid_field("description", "description must be text");
-    const auto& text = found->get_ref<const std::string&>();
-    if (text.size() > limits::max_description_bytes) {
-        throw invalid_field("description", "description is longer than " +
-                                               std::to_string(limits::max_description_bytes) +
-                                               " bytes");
-    }
-    return text;
+    return Field{*found, "description"}.text(limits::max_description_bytes);
 }
 
 Money read_starting_bid(const json& object) {
     const auto found = object.find("starting_bid");
     if (found == object.end()) throw invalid_field("starting_bid", "starting_bid must be positive");
-    if (!found->is_number()) throw invalid_field("starting_bid", "starting_bid must be a number");
-    return checked(read_number(*found), "starting_bid");
+    return Field{*found, "starting_bid"}.money();
 }
 
 std::int64_t read_duration_seconds(const json& object) {

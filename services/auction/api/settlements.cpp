@@ -16,6 +16,7 @@
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/json/fees_json.h"
 #include "services/auction/json/public_auction.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"
 
@@ -25,20 +26,11 @@ namespace {
 using nlohmann::json;
 using Place = SettlementIndex::Place;
 
-AuctionId read_auction_id(const json& value, std::size_t position) {
-    if (value.is_number_unsigned()) return value.get<AuctionId>();
-    const auto id = parse_id(value.is_string() ? value.get_ref<const std::string&>() : "");
-    if (!id)
-        throw invalid_field(entry_path("auctions", position), "auctions must be a list of ids");
+AuctionId read_auction_id(const Field& entry) {
+    if (entry.value.is_number_unsigned()) return entry.value.get<AuctionId>();
+    const auto id = parse_id(entry.value.is_string() ? entry.text() : "");
+    if (!id) throw entry.refusal("auctions must be a list of ids");
     return *id;
-}
-
-std::optional<bool> read_mark(const json& object, const char* name) {
-    const auto found = object.find(name);
-    if (found == object.end() || found->is_null()) return std::nullopt;
-    if (!found->is_boolean())
-        throw invalid_field(name, std::string(name) + " must be true or false");
-    return found->get<bool>();
 }
 
 // Sums have at least one decimal, as in "60.0".
@@ -280,16 +272,19 @@ std::string debts_without_lots(const AuctionBook& book, const std::optional<std:
 }  // namespace
 
 MarkSettlement read_marks(const json& object) {
-    const json list = object.value("auctions", json());
-    if (!list.is_array() || list.empty() || list.size() > limits::max_marked_auctions) {
-        throw invalid_field("auctions", "auctions must be a list of 1 to " +
-                                            std::to_string(limits::max_marked_auctions) + " ids");
-    }
+    const json ids = object.value("auctions", json());
+    const Field auctions{ids, "auctions"};
+    auctions.list(
+        1, limits::max_marked_auctions,
+        "auctions must be a list of 1 to " + std::to_string(limits::max_marked_auctions) + " ids");
     MarkSettlement mark;
-    for (const auto& id : list) mark.auctions.push_back(read_auction_id(id, mark.auctions.size()));
-    mark.paid = read_mark(object, "paid");
-    mark.collected = read_mark(object, "collected");
-    if (Fields(object).find("bidder")) mark.bidder = normalize_name(read_bidder(object));
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+        mark.auctions.push_back(read_auction_id(auctions.entry(i, "an auction")));
+    }
+    const Fields fields(object);
+    if (const auto paid = fields.find("paid")) mark.paid = paid->flag();
+    if (const auto collected = fields.find("collected")) mark.collected = collected->flag();
+    if (fields.find("bidder")) mark.bidder = normalize_name(read_bidder(object));
     if (!mark.paid && !mark.collected) throw bad_request("give paid or collected");
     return mark;
 }

@@ -38,11 +38,9 @@ Percent read_percent(const Field& field) {
 }
 
 Tiers read_tiers(const Field& field) {
-    if (!field.value.is_array() || field.value.size() > limits::max_fee_tiers) {
-        throw field.refusal(field.name + " must be a list of at most " +
-                            std::to_string(limits::max_fee_tiers) +
-                            " tiers, each {below, percent}");
-    }
+    field.list(0, limits::max_fee_tiers,
+               field.name + " must be a list of at most " + std::to_string(limits::max_fee_tiers) +
+                   " tiers, each {below, percent}");
     Tiers tiers;
     for (std::size_t i = 0; i < field.value.size(); ++i) {
         const Fields tier(field.entry(i, "a tier of " + field.name));

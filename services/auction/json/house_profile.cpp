@@ -10,6 +10,7 @@
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
 #include "services/auction/json/bank_account.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/mail_texts.h"
 
@@ -93,12 +94,8 @@ const FormattedField optional_fields[] = {
 std::string read_profile(const nlohmann::json& object) {
     nlohmann::ordered_json profile;
     for (const auto& [name, max_bytes] : text_fields) {
-        const auto& value = profile[name] = object.value(name, nlohmann::json(""));
-        if (!value.is_string()) throw invalid_field(name, std::string(name) + " must be text");
-        if (value.get_ref<const std::string&>().size() > max_bytes) {
-            throw invalid_field(name, std::string(name) + " is longer than " +
-                                          std::to_string(max_bytes) + " bytes");
-        }
+        const nlohmann::json value = object.value(name, nlohmann::json(""));
+        profile[name] = Field{value, name}.text(max_bytes);
     }
     for (const auto& [name, is_valid, form] : formatted_fields) {
         const auto& value = profile[name] = object.value(name, nlohmann::json());

@@ -12,10 +12,8 @@ namespace {
 Increments read_table(const Field& field) {
     Increments increments{Increments::Kind::table, {}};
     if (field.value.empty()) throw field.refusal("increments must have a row");
-    if (field.value.size() > limits::max_increment_rows) {
-        throw field.refusal("increments have at most " +
-                            std::to_string(limits::max_increment_rows) + " rows");
-    }
+    field.list(1, limits::max_increment_rows,
+               "increments have at most " + std::to_string(limits::max_increment_rows) + " rows");
     for (std::size_t i = 0; i < field.value.size(); ++i) {
         const Fields row(field.entry(i, "a row of increments"));
         const auto below = row.find("below");
@@ -68,10 +66,8 @@ Digest read_image_hash(const Field& field) {
 }
 
 std::vector<LotImage> read_images(const Field& field) {
-    if (!field.value.is_array() || field.value.size() > limits::max_images) {
-        throw field.refusal("images must be a list of at most " +
-                            std::to_string(limits::max_images));
-    }
+    field.list(0, limits::max_images,
+               "images must be a list of at most " + std::to_string(limits::max_images));
     std::vector<LotImage> images;
     for (std::size_t i = 0; i < field.value.size(); ++i) {
         const Fields image(field.entry(i, "an image"));

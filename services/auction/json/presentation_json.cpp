@@ -35,10 +35,8 @@ Sponsor read_sponsor(const Field& field) {
 }  // namespace
 
 std::vector<Sponsor> read_sponsors(const Field& field) {
-    if (!field.value.is_array() || field.value.size() > limits::max_sponsors) {
-        throw field.refusal("sponsors must be a list of at most " +
-                            std::to_string(limits::max_sponsors));
-    }
+    field.list(0, limits::max_sponsors,
+               "sponsors must be a list of at most " + std::to_string(limits::max_sponsors));
     std::vector<Sponsor> sponsors;
     for (std::size_t i = 0; i < field.value.size(); ++i) {
         sponsors.push_back(read_sponsor(field.entry(i, "sponsor " + std::to_string(i + 1))));

@@ -61,10 +61,9 @@ SeatQuestion read_seat_question(const Field& field) {
     if (question.text.empty()) throw fields.refusal("text", "text of seat_question is required");
     const auto choices = fields.find("choices");
     if (!choices) return question;
-    if (!choices->value.is_array() || choices->value.size() > limits::max_seat_choices) {
-        throw choices->refusal(choices->name + " must be a list of at most " +
-                               std::to_string(limits::max_seat_choices) + " texts");
-    }
+    choices->list(0, limits::max_seat_choices,
+                  choices->name + " must be a list of at most " +
+                      std::to_string(limits::max_seat_choices) + " texts");
     for (std::size_t i = 0; i < choices->value.size(); ++i) {
         const Field entry = choices->entry(i, "a choice of seat_question");
         std::string choice = read_line(entry, limits::max_seat_choice_bytes);

@@ -55,12 +55,10 @@ void add_entry(SaleObject& out, const Sale& sale, const AccountTable& accounts,
 }  // namespace
 
 std::vector<GuestChange> read_guest_changes(const json& object) {
-    const Fields fields(object);
-    const json& list = fields.at("guests").value;
-    if (!list.is_array() || list.empty() || list.size() > limits::max_changed_guests) {
-        throw invalid_field("guests", "guests must be a list of 1 to " +
-                                          std::to_string(limits::max_changed_guests) + " entries");
-    }
+    const Field guests = Fields(object).at("guests");
+    const json& list = guests.list(
+        1, limits::max_changed_guests,
+        "guests must be a list of 1 to " + std::to_string(limits::max_changed_guests) + " entries");
     std::vector<GuestChange> changes;
     std::set<AccountNumber> accounts;
     for (const json& entry : list) {

@@ -40,10 +40,9 @@ std::string read_item_description(const Field& field) {
 }
 
 std::vector<std::int64_t> read_levels(const Field& field) {
-    if (!field.value.is_array() || field.value.size() > limits::max_item_levels) {
-        throw field.refusal("levels must be a list of at most " +
-                            std::to_string(limits::max_item_levels) + " amounts");
-    }
+    field.list(
+        0, limits::max_item_levels,
+        "levels must be a list of at most " + std::to_string(limits::max_item_levels) + " amounts");
     std::vector<std::int64_t> levels;
     for (std::size_t i = 0; i < field.value.size(); ++i) {
         levels.push_back(field.entry(i, "levels").money().units);
@@ -52,9 +51,8 @@ std::vector<std::int64_t> read_levels(const Field& field) {
 }
 
 std::vector<std::string> read_level_texts(const Field& field) {
-    if (!field.value.is_array() || field.value.size() > limits::max_item_levels) {
-        throw field.refusal("level_texts must be a list with one text for each level");
-    }
+    field.list(0, limits::max_item_levels,
+               "level_texts must be a list with one text for each level");
     std::vector<std::string> texts;
     for (std::size_t i = 0; i < field.value.size(); ++i) {
         texts.push_back(
@@ -74,14 +72,12 @@ OrderLine read_order_line(const Field& entry) {
 }
 
 // The entries of a list that must not be empty.
-std::vector<Field> entries_up_to(const Field& list, std::size_t most) {
-    if (!list.value.is_array() || list.value.empty() || list.value.size() > most) {
-        throw list.refusal(list.name + " must be a list with 1 to " + std::to_string(most) +
-                           " entries");
-    }
+std::vector<Field> entries_up_to(const Field& field, std::size_t most) {
+    field.list(1, most,
+               field.name + " must be a list with 1 to " + std::to_string(most) + " entries");
     std::vector<Field> entries;
-    for (std::size_t i = 0; i < list.value.size(); ++i) {
-        entries.push_back(list.entry(i, "an entry of " + list.name));
+    for (std::size_t i = 0; i < field.value.size(); ++i) {
+        entries.push_back(field.entry(i, "an entry of " + field.name));
     }
     return entries;
 }

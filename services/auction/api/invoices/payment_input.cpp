@@ -101,11 +101,9 @@ void read_joint_parts(const Fields& fields, const FindBuyer& find_buyer, RecordP
     }
     const auto others = find_for_income(fields, "other_invoices", payment);
     if (!others) return;
-    if (!others->value.is_array() || others->value.size() > limits::max_other_invoices) {
-        throw invalid_field("other_invoices", "other_invoices must be a list of at most " +
-                                                  std::to_string(limits::max_other_invoices) +
-                                                  " entries");
-    }
+    others->list(0, limits::max_other_invoices,
+                 "other_invoices must be a list of at most " +
+                     std::to_string(limits::max_other_invoices) + " entries");
     if (!others->value.empty() && fields.find("provider_id")) {
         throw invalid_field("other_invoices",
                             "a provider_id belongs to one invoice: leave out other_invoices");

@@ -19,14 +19,13 @@ SeatId read_seat_id(const Field& field) {
     throw field.refusal(field.name + " must be the id of a seat, as in 12-1");
 }
 
-std::vector<Field> seat_entries(const Field& list) {
-    if (!list.value.is_array() || list.value.size() > limits::max_changed_seats) {
-        throw list.refusal(list.name + " must be a list of at most " +
-                           std::to_string(limits::max_changed_seats) + " entries");
-    }
+std::vector<Field> seat_entries(const Field& field) {
+    field.list(0, limits::max_changed_seats,
+               field.name + " must be a list of at most " +
+                   std::to_string(limits::max_changed_seats) + " entries");
     std::vector<Field> entries;
-    for (std::size_t i = 0; i < list.value.size(); ++i) {
-        entries.push_back(list.entry(i, entry_path(list.path, i)));
+    for (std::size_t i = 0; i < field.value.size(); ++i) {
+        entries.push_back(field.entry(i, entry_path(field.path, i)));
     }
     return entries;
 }
