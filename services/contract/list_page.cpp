@@ -5,6 +5,7 @@
 
 #include "common/base/bytes.h"
 #include "common/base/crypto.h"
+#include "common/base/json_writer.h"
 #include "common/base/text.h"
 #include "common/http/client/forwarding.h"
 #include "common/http/invalid_field.h"
@@ -25,7 +26,8 @@ std::uint64_t read_list_limit(const JSONRequest& request) {
 // REQUIRES: `object` ends with the closing brace of a JSON object that has a member
 void add_next_member(std::string& object, const std::string& cursor) {
     object.pop_back();
-    object += cursor.empty() ? R"(,"next":null})" : R"(,"next":")" + cursor + R"("})";
+    JSONMembers(object, false).text_or_null("next", cursor);
+    object += '}';
 }
 
 }  // namespace

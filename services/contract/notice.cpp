@@ -6,6 +6,7 @@
 #include <set>
 
 #include "common/base/json_text.h"
+#include "common/base/json_writer.h"
 #include "common/base/text.h"
 #include "services/contract/event.h"
 #include "services/contract/names.h"
@@ -107,35 +108,28 @@ std::optional<Notice::Kind> parse_notice_kind(std::string_view text) {
 }
 
 void append_members(std::string& out, const Notice& notice) {
-    out += R"("kind":")";
-    out += to_string(notice.kind);
-    out += notice.is_about_invoice() ? R"(","sale_id":")" : R"(","auction_id":")";
-    out += std::to_string(notice.is_about_invoice() ? notice.sale_id : notice.auction_id);
-    out += R"(","recipient":)";
-    append_json_string(out, notice.recipient);
-    out += R"(,"amount":)";
+    JSONMembers members(out);
+    members.text("kind", to_string(notice.kind));
+    if (notice.is_about_invoice()) {
+        members.text("sale_id", std::to_string(notice.sale_id));
+    } else {
+        members.text("auction_id", std::to_string(notice.auction_id));
+    }
+    members.text("recipient", notice.recipient);
+    members.begin("amount");
     if (notice.amount.units < 0) out += '-';  // a credit note
     out += format_decimal({std::abs(notice.amount.units), Money::Notation::decimal});
-    out += R"(,"time":)";
-    append_json_seconds(out, notice.time_us);
+    members.time("time", notice.time_us);
     if (notice.is_about_invoice()) {
-        out += R"(,"number":)" + (notice.number == 0 ? "null" : std::to_string(notice.number));
+        notice.number == 0 ? members.null("number")
+                           : append_number(members.begin("number"), notice.number);
     } else if (notice.reason != Notice::Reason::none) {
-        append_json_string(out += R"(,"reason":)", to_string(notice.reason));
-        if (notice.loss == Notice::Loss::below_reserve) out += R"(,"reserve_met":false)";
+        members.text("reason", to_string(notice.reason));
+        if (notice.loss == Notice::Loss::below_reserve) members.flag("reserve_met", false);
     }
-    if (notice.is_about_refund_or_dispute()) {
-        out += R"(,"provider_id":)";
-        if (notice.provider_id.empty()) {
-            out += "null";
-        } else {
-            append_json_string(out, notice.provider_id);
-        }
-    }
-    if (notice.kind == Notice::Kind::extended) {
-        out += R"(,"closing_time":)";
-        append_json_seconds(out, notice.closing_time_us);
-    }
+    if (notice.is_about_refund_or_dispute())
+        members.text_or_null("provider_id", notice.provider_id);
+    if (notice.kind == Notice::Kind::extended) members.time("closing_time", notice.closing_time_us);
 }
 
 namespace {

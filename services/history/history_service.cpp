@@ -1,6 +1,7 @@
 #include "services/history/history_service.h"
 
 #include "common/base/json.h"
+#include "common/base/json_writer.h"
 #include "common/http/client/forwarding.h"
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
@@ -79,10 +80,14 @@ void PostedEventWriter::on_written(const std::optional<StorageError>& error,
     for (std::size_t i = 0; i < responders.size(); ++i) {
         if (!error) {
             const PostedEvent& event = events[i];
-            std::string text = R"({"event":{)";
-            append_event_fields(text, event.auction_id, event.event_type, event.payload,
-                                event.time_us);
-            responders[i](JSONResponse::rendered(201, std::move(text) + "}}"));
+            std::string text;
+            {
+                JSONObject body(text);
+                const JSONObject fields = body.object("event");
+                append_event_fields(text, event.auction_id, event.event_type, event.payload,
+                                    event.time_us);
+            }
+            responders[i](JSONResponse::rendered(201, std::move(text)));
         } else if (error->kind() == StorageError::Kind::full) {
             responders[i](not_stored());
         } else {

@@ -7,6 +7,7 @@
 #include "common/base/bytes.h"
 #include "common/base/json.h"
 #include "common/base/json_text.h"
+#include "common/base/json_writer.h"
 #include "common/base/money.h"
 #include "common/base/text.h"
 #include "common/logging/logging.h"
@@ -85,14 +86,11 @@ std::vector<LogEvent> read_block(const Database& database, std::string_view bloc
 
 void append_event_fields(std::string& out, std::string_view auction, std::string_view type,
                          std::string_view text, std::int64_t time_us) {
-    out += R"("auction_id":)";
-    out += auction;
-    out += R"(,"event_type":)";
-    out += type;
-    out += R"(,"payload":)";
-    out += text;
-    out += R"(,"timestamp":)";
-    append_json_seconds(out, time_us);
+    JSONMembers members(out);
+    members.begin("auction_id") += auction;
+    members.begin("event_type") += type;
+    members.begin("payload") += text;
+    members.time("timestamp", time_us);
 }
 
 // ---- writing -----------------------------------------------------------------------------------
@@ -404,8 +402,11 @@ class Events {
         append_event_fields(out, posted_.column_bytes(1), posted_.column_bytes(2),
                             posted_.column_bytes(3), posted_.column_int(4));
         if (query_.full) {
-            out += R"(,"id":null,"seq":)" + std::to_string(posted_.column_int(0)) +
-                   R"(,"bidder":null,"amount":null)";
+            JSONMembers members(out, false);
+            members.null("id");
+            members.number("seq", posted_.column_int(0));
+            members.null("bidder");
+            members.null("amount");
         }
         out += '}';
     }
@@ -417,13 +418,17 @@ class Events {
         append_json_string(out += R"(","payload":)", payload_of(event));
         append_json_seconds(out += R"(,"timestamp":)", event.time_us);
         if (query_.full) {
-            out += R"(,"id":)" + json_text_of(event_id(log_id_, event.index, event.n));
-            out += R"(,"seq":)" + std::to_string(event.position);
-            out += R"(,"bidder":)" + (event.has_bidder() ? json_text_of(event.bidder) : "null");
-            out +=
-                R"(,"amount":)" +
-                (event.has_bidder() ? format_decimal({event.amount_units, Money::Notation::decimal})
-                                    : "null");
+            JSONMembers members(out, false);
+            members.text("id", event_id(log_id_, event.index, event.n));
+            append_number(members.begin("seq"), event.position);
+            if (event.has_bidder()) {
+                members.text("bidder", event.bidder);
+                members.begin("amount") +=
+                    format_decimal({event.amount_units, Money::Notation::decimal});
+            } else {
+                members.null("bidder");
+                members.null("amount");
+            }
             if (event.payload) {
                 Event known;
                 known.type = event.type;

@@ -3,7 +3,6 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "common/base/json.h"
 #include "common/base/json_writer.h"
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
@@ -109,9 +108,8 @@ class Page {
             const Sale* const sale = live_.book().sales().find(auction.place->sale_id);
             if (sale != nullptr && sale->details.is_rehearsal) members.flag("rehearsal", true);
             if (invoiced && sale != nullptr && sale->guests.has_paddles()) {
-                const std::string paddle =
-                    paddle_in(sale, live_.book().accounts(), row_->place.account);
-                members.begin("paddle") += paddle.empty() ? "null" : json_text(json(paddle));
+                members.text_or_null("paddle",
+                                     paddle_in(sale, live_.book().accounts(), row_->place.account));
             }
         }
         const std::string currency = currency_of(auction);
@@ -131,7 +129,7 @@ class Page {
             if (invoiced->share.paid_us != 0) marks.time("paid_at", invoiced->share.paid_us);
             if (invoiced->collected_us != 0) marks.time("collected_at", invoiced->collected_us);
         }
-        if (!settlement.empty()) ((members.begin("settlement") += '{') += settlement) += '}';
+        if (!settlement.empty()) members.object("settlement").members(settlement);
         if (invoiced && invoiced->is_taken()) return;
         if (const auto next = next_offer_now(auction)) {
             JSONObject offer(members.begin("next_offer"));
@@ -172,18 +170,16 @@ class Page {
         const std::string paddle = live_.book().accounts().paddle_of(account);
         const bool is_account = account != 0 && live_.book().accounts().find(account) != nullptr;
         if (is_account && !is_public_ && paddle != std::to_string(account)) {
-            members.begin("paddle") += paddle.empty() ? "null" : json_text(json(paddle));
+            members.text_or_null("paddle", paddle);
         }
-        ((members.begin("lots") += '[') += row_->lots) += ']';
-        std::string& out = members.begin("sums");
-        out += '[';
+        members.list("lots").next() += row_->lots;
+        JSONList list = members.list("sums");
         for (const auto& [currency, sums] : row_->sums) {
-            JSONObject sum(out);
+            JSONObject sum = list.object();
             if (!currency.empty()) sum.text("currency", currency);
             append_units(sum.begin("total"), sums.first, any_currency());
             append_units(sum.begin("owed"), sums.second, any_currency());
         }
-        out += ']';
         row_.reset();
     }
 
@@ -336,18 +332,23 @@ std::string settlement_page(const LiveBook& live, const SalesWithLedgers& sales,
             is_live ? static_cast<void>(++next_live) : static_cast<void>(++next_archived);
         }
     }
-    std::string out = R"({"winners":[)" + page.rows() + ']';
-    if (query.bidder) {
-        std::string offers;
-        for (const Place& first : first_places_of(*query.bidder, live.book())) {
-            append_offers(offers, first, live, page, now_us);
+    std::string out;
+    {
+        JSONObject members(out);
+        members.list("winners").next() += page.rows();
+        if (query.bidder) {
+            std::string offers;
+            for (const Place& first : first_places_of(*query.bidder, live.book())) {
+                append_offers(offers, first, live, page, now_us);
+            }
+            members.list("offers").next() += offers;
         }
-        out += R"(,"offers":[)" + offers + ']';
+        if (query.has_debts) {
+            members.list("debts").next() += debts_without_lots(live.book(), query.bidder);
+        }
+        members.text_or_null("next", has_more ? std::to_string(last_id) : "");
     }
-    if (query.has_debts) {
-        out += R"(,"debts":[)" + debts_without_lots(live.book(), query.bidder) + ']';
-    }
-    return out + R"(,"next":)" + (has_more ? '"' + std::to_string(last_id) + '"' : "null") + '}';
+    return out;
 }
 
 namespace {

@@ -5,6 +5,7 @@
 #include "common/base/bytes.h"
 #include "common/base/crypto.h"
 #include "common/base/json.h"
+#include "common/base/json_writer.h"
 #include "common/storage/compression.h"
 
 namespace gavel::auction {
@@ -54,15 +55,19 @@ std::vector<LeftAuction> auctions_in(Statement& rows) {
 }  // namespace
 
 std::string to_json_text(const ArchivePage& page) {
-    std::string text = R"({"through":)" + std::to_string(page.through) + R"(,"auctions":[)";
-    for (const LeftAuction& left : page.auctions) {
-        if (text.back() != '[') text += ',';
-        text += R"({"id":)" + std::to_string(left.id);
-        text += R"(,"left_at":)" + std::to_string(left.left_at) + R"(,"state":")";
-        append_hex(text, left.state);
-        text += "\"}";
+    std::string text;
+    {
+        JSONObject object(text);
+        append_number(object.begin("through"), page.through);
+        JSONList auctions = object.list("auctions");
+        for (const LeftAuction& left : page.auctions) {
+            JSONObject entry = auctions.object();
+            append_number(entry.begin("id"), left.id);
+            append_number(entry.begin("left_at"), left.left_at);
+            entry.hex("state", left.state);
+        }
     }
-    return text + "]}";
+    return text;
 }
 
 ArchivePage parse_archive_page(const std::string& text) {

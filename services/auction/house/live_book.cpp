@@ -8,6 +8,7 @@
 #include "common/base/bytes.h"
 #include "common/base/crypto.h"
 #include "common/base/json_text.h"
+#include "common/base/json_writer.h"
 #include "services/auction/book/prefetch.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/json/live_json.h"
@@ -238,38 +239,41 @@ AuctionDocument render(const Auction& auction, const PublicClock& clock,
 }
 
 std::string LiveBook::page(const std::string& log_id, std::uint64_t after, PageBids form) const {
-    std::string text = R"({"log_id":)";
-    append_json_string(text, log_id);
-    text += R"(,"index":)" + std::to_string(book_.last_index());
-    text += R"(,"created_count":)" + std::to_string(book_.created_count());
-    text += R"(,"auctions":[)";
-    const auto& auctions = book_.auctions();
-    auto next =
-        std::partition_point(auctions.begin(), auctions.end(),
-                             [after](const auto& auction) { return auction->number <= after; });
-    for (; next != auctions.end() && text.size() < limits::book_page_bytes; ++next) {
-        const Auction& auction = **next;
-        if (text.back() != '[') text += ',';
-        text += R"({"lot":)" + std::to_string(auction.number);
-        text += R"(,"changed_index":)" + std::to_string(auction.changed_index);
+    const auto add_auction = [&](JSONObject entry, const Auction& auction) {
+        append_number(entry.begin("lot"), auction.number);
+        append_number(entry.begin("changed_index"), auction.changed_index);
         const std::size_t bids = auction.bids.size();
         if (form == PageBids::packed && bids > 1) {
             const BidList list = public_bids(auction, book_.public_clock());
             std::string packed;
             list.packed().append_to(packed, list.packed().end());
-            ((text += R"(,"packed_bids":")") += base64(packed)) += '"';
+            entry.text("packed_bids", base64(packed));
         }
-        text += R"(,"events":)";
-        char before = '[';
+        JSONList events = entry.list("events");
         const BidCounts counts{form == PageBids::all ? 0 : bids, bids};
-        visit_events(auction, book_.public_clock(), counts, [&](const Event& event) {
-            text += std::exchange(before, ',');
-            append_json(text, event);
-        });
-        text += "]}";
+        visit_events(auction, book_.public_clock(), counts,
+                     [&events](const Event& event) { append_json(events.next(), event); });
+    };
+    const auto& auctions = book_.auctions();
+    auto next =
+        std::partition_point(auctions.begin(), auctions.end(),
+                             [after](const auto& auction) { return auction->number <= after; });
+    std::string text;
+    {
+        JSONObject object(text);
+        object.text("log_id", log_id);
+        append_number(object.begin("index"), book_.last_index());
+        append_number(object.begin("created_count"), book_.created_count());
+        {
+            JSONList entries = object.list("auctions");
+            for (; next != auctions.end() && text.size() < limits::book_page_bytes; ++next) {
+                add_auction(entries.object(), **next);
+            }
+        }
+        const bool has_more = next != auctions.end();
+        append_number(object.begin("next"), has_more ? (*std::prev(next))->number : 0);
     }
-    const bool has_more = next != auctions.end();
-    return text + R"(],"next":)" + std::to_string(has_more ? (*std::prev(next))->number : 0) + '}';
+    return text;
 }
 
 LiveBook::LiveBook(AuctionBook book) : book_(std::move(book)) {

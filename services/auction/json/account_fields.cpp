@@ -17,11 +17,8 @@ std::int64_t read_limit_units(const json& value, const char* name) {
 }
 
 void append_limit(JSONMembers& members, std::int64_t units, const char* name) {
-    if (units == any_amount) {
-        members.begin(name) += "null";
-    } else {
-        members.money(name, {units});
-    }
+    if (units == any_amount) return members.null(name);
+    members.money(name, {units});
 }
 
 std::string read_paddle(const json& value, std::string_view path) {

@@ -101,13 +101,12 @@ void append_units(std::string& out, Units units, const Currency& currency) {
 }
 
 void append_tiers(std::string& out, const Tiers& tiers, const Currency& currency) {
-    out += '[';
+    JSONList list(out);
     for (const Tier& tier : tiers) {
-        JSONObject members(out);
+        JSONObject members = list.object();
         if (tier.below_units != 0) append_units(members.begin("below"), tier.below_units, currency);
         append_percent(members.begin("percent"), tier.percent);
     }
-    out += ']';
 }
 
 void append_fees(std::string& out, const Fees& fees, const Currency& currency, bool is_for_staff) {

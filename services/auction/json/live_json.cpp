@@ -70,12 +70,8 @@ void append_live_object(JSONMembers& members, const Auction& auction, const Live
         live.text("source", bid_sources.at(static_cast<std::size_t>(state.source)));
     }
     if (auction.live()->passed_out.empty()) return;
-    std::string& out = live.begin("passed_out");
-    char before = '[';
-    for (const AuctionId id : auction.live()->passed_out) {
-        append_json_string(out += std::exchange(before, ','), std::to_string(id));
-    }
-    out += ']';
+    JSONList copies = live.list("passed_out");
+    for (const AuctionId id : auction.live()->passed_out) copies.text(std::to_string(id));
 }
 
 }  // namespace

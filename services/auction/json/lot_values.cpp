@@ -106,13 +106,12 @@ std::string read_lot_number(const Field& field) {
 }
 
 void append_images(std::string& out, const std::vector<LotImage>& images) {
-    out += '[';
+    JSONList list(out);
     for (const LotImage& image : images) {
-        JSONObject members(out);
+        JSONObject members = list.object();
         members.hex("large", bytes_of(image.large));
         members.hex("small", bytes_of(image.small));
     }
-    out += ']';
 }
 
 }  // namespace gavel::auction

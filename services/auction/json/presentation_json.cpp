@@ -59,22 +59,17 @@ ScreenChoice read_screen(const nlohmann::json& object) {
 
 void append_image(JSONMembers& members, const char* name, const std::optional<Digest>& image) {
     if (image) return members.hex(name, bytes_of(*image));
-    members.begin(name) += "null";
+    members.null(name);
 }
 
 void append_sponsors(std::string& out, const std::vector<Sponsor>& sponsors) {
-    out += '[';
+    JSONList list(out);
     for (const Sponsor& sponsor : sponsors) {
-        JSONObject members(out);
+        JSONObject members = list.object();
         members.text("name", sponsor.name);
         append_image(members, "logo", sponsor.logo);
-        if (sponsor.url.empty()) {
-            members.begin("url") += "null";
-        } else {
-            members.text("url", sponsor.url);
-        }
+        members.text_or_null("url", sponsor.url);
     }
-    out += ']';
 }
 
 void append_screen(std::string& out, const SaleDetails& details) {

@@ -16,21 +16,16 @@ namespace gavel::auction {
 namespace {
 
 void append_increments(std::string& out, const Increments& increments) {
-    if (increments.kind == Increments::Kind::ebay) {
-        out += "\"ebay\"";
-        return;
-    }
+    if (increments.kind == Increments::Kind::ebay) return append_json_string(out, "ebay");
     if (increments.kind == Increments::Kind::fixed) {
-        append_json_money(out, {increments.rows.front().step_units});
-        return;
+        return append_json_money(out, {increments.rows.front().step_units});
     }
-    out += '[';
+    JSONList rows(out);
     for (const auto& row : increments.rows) {
-        JSONObject members(out);
+        JSONObject members = rows.object();
         if (row.below_units != Increments::no_end) members.money("below", {row.below_units});
         members.money("step", {row.step_units});
     }
-    out += ']';
 }
 
 void append_soft_close(std::string& out, const SoftClose& soft_close, std::int64_t hard_end_us) {
@@ -70,24 +65,22 @@ std::vector<const char*> changed_fields(const Correction& one) {
 }
 
 void append_amendment(JSONMembers& members, const Correction& one) {
-    std::string& changed = members.begin("changed");
-    char before = '[';
-    for (const char* name : changed_fields(one)) {
-        append_json_string(changed += std::exchange(before, ','), name);
+    {
+        JSONList changed = members.list("changed");
+        for (const char* name : changed_fields(one)) changed.text(name);
     }
-    changed += before == '[' ? "[]" : "]";
     JSONObject earlier(members.begin("earlier"));
     if (one.name) earlier.text("name", *one.name);
     if (one.description && *one.description) earlier.text("description", **one.description);
-    if (one.description && !*one.description) earlier.begin("description") += "null";
+    if (one.description && !*one.description) earlier.null("description");
     if (one.category) earlier.text("category", *one.category);
     if (one.images) append_images(earlier.begin("images"), *one.images);
 }
 
 void append_corrections(std::string& out, const Auction& auction, const PublicClock& clock) {
-    out += '[';
+    JSONList list(out);
     for (const Correction& one : auction.corrections) {
-        JSONObject members(out);
+        JSONObject members = list.object();
         members.text("kind", to_string(one.kind));
         members.text("reason", to_string(one.reason));
         members.text("by", one.by);
@@ -100,7 +93,6 @@ void append_corrections(std::string& out, const Auction& auction, const PublicCl
         members.number("bid_number", one.bid_number);
         if (!one.affected.empty()) members.text("shown_maximum_of", one.affected);
     }
-    out += ']';
 }
 
 void append_uncounted(JSONMembers& members, const Auction& auction, std::size_t bid_count) {

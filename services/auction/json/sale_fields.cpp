@@ -149,17 +149,13 @@ class SaleWriter : public JSONObject {
     SaleWriter(std::string& out, const Sale& of_sale, const SaleView& in_view)
         : JSONObject(out), sale(of_sale), view(in_view) {}
 
-    void text_or_null(const char* name, const std::string& value) {
-        if (!value.empty()) return text(name, value);
-        begin(name) += "null";
-    }
     void time_or_null(const char* name, std::int64_t unix_us) {
         if (unix_us != 0) return time(name, unix_us);
-        begin(name) += "null";
+        null(name);
     }
     void units_or_null(const char* name, std::int64_t units) {
         if (units != 0) return append_units(begin(name), units, sale.details.currency);
-        begin(name) += "null";
+        null(name);
     }
     void money_if_set(const char* name, std::int64_t units) {
         if (units != 0) money(name, {units});
@@ -263,12 +259,8 @@ void write_screen(SaleWriter& out, const char* name) {
 }
 
 void write_lot_ids(SaleWriter& out, const char* name) {
-    std::string& list = out.begin(name) += '[';
-    for (const Sale::Lot& lot : out.sale.lots) {
-        list += list.back() == '[' ? "\"" : ",\"";
-        list += std::to_string(lot.id) + '"';
-    }
-    list += ']';
+    JSONList ids = out.list(name);
+    for (const Sale::Lot& lot : out.sale.lots) ids.text(std::to_string(lot.id));
 }
 
 // ---- Kinds of rows -----------------------------------------------------------------------------

@@ -31,16 +31,6 @@ std::string end_of(const Auction& auction) {
     return text;
 }
 
-// Appends a JSON list, in which `append` writes each item.
-void append_list(std::string& out, const auto& items, const auto& append) {
-    out += '[';
-    for (const std::string& item : items) {
-        if (out.back() != '[') out += ',';
-        append(item);
-    }
-    out += ']';
-}
-
 }  // namespace
 
 ReceiptWriter::ReceiptWriter(const Auction& auction, std::vector<std::string> bidders,
@@ -136,16 +126,17 @@ std::string ReceiptWriter::statement() const {
         header.text("log_id", log_id_);
         header.text("generation", generation_);
         header.text("auction_id", std::to_string(auction_id_));
-        append_list(header.begin("bidders"), bidders_,
-                    [&out](const std::string& name) { append_json_string(out, name); });
+        {
+            JSONList bidders = header.list("bidders");
+            for (const std::string& name : bidders_) bidders.text(name);
+        }
         if (is_sealed_) {
             header.hex("terms", bytes_of(before_));
-            append_list(header.begin("sealed_bids"), found_,
-                        [&out](const std::string& bid) { out += bid; });
+            JSONList bids = header.list("sealed_bids");
+            for (const std::string& bid : found_) bids.next() += bid;
         } else {
-            append_list(header.begin("hashes"), found_, [&out](const std::string& line) {
-                append_json_string(out, sha256_text(line));
-            });
+            JSONList hashes = header.list("hashes");
+            for (const std::string& line : found_) hashes.text(sha256_text(line));
         }
         if (!end_.empty()) header.begin("end") += end_;
     }

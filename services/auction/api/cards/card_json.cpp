@@ -119,19 +119,25 @@ std::string credits_json(const InvoiceContext& context, std::int64_t since_us, L
         return list_key(1, one.first->id, one.second->time_us, one.second->name());
     });
 
-    std::string out = R"({"credits":[)";
-    for (const auto& [sale, buyer] : credits) {
-        SaleObject row(out, *sale);
-        add_sale_and_buyer(row, *sale, *buyer, context);
-        row.units("balance", balance_of(*sale, *buyer));
+    std::string out;
+    {
+        JSONObject object(out);
+        {
+            JSONList rows = object.list("credits");
+            for (const auto& [sale, buyer] : credits) {
+                SaleObject row(rows.next(), *sale);
+                add_sale_and_buyer(row, *sale, *buyer, context);
+                row.units("balance", balance_of(*sale, *buyer));
+            }
+        }
+        JSONList rows = object.list("card_cases");
+        for (const auto& [sale, one] : cases) {
+            SaleObject row(rows.next(), *sale);
+            add_sale_and_buyer(row, *sale, {payer_of(*sale, one->party, book.accounts())}, context);
+            add_card_case(row, one);
+        }
     }
-    out += R"(],"card_cases":[)";
-    for (const auto& [sale, one] : cases) {
-        SaleObject row(out, *sale);
-        add_sale_and_buyer(row, *sale, {payer_of(*sale, one->party, book.accounts())}, context);
-        add_card_case(row, one);
-    }
-    return out + "]}";
+    return out;
 }
 
 }  // namespace gavel::auction

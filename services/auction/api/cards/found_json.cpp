@@ -42,21 +42,20 @@ void append_found_money(std::string& out, const FoundMoney& found, const Auction
     append_units(object.begin("amount"), found.units, found.currency);
     object.text("currency", found.currency.code);
     object.time("time", found.time_us);
-    object.begin("sale_id") += sale == nullptr ? "null" : '"' + std::to_string(sale->id) + '"';
+    object.text_or_null("sale_id", sale == nullptr ? "" : std::to_string(sale->id));
     object.text("title", sale == nullptr ? found.title : sale->details.name);
     if (is_entered) {
         object.text("bidder", book.accounts().holder_named(entered->second.party));
     } else {
-        object.begin("bidder") += "null";
+        object.null("bidder");
     }
     object.flag("to_assign", cards.awaits_assignment(found));
     if (const Units refunded = cards.refunded_units(found); refunded != 0) {
         append_units(object.begin("refunded"), refunded, found.currency);
     }
     if (found.lacks_reduction) object.flag("check_invoice", true);
-    object.begin("lines") += '[';
-    for (const FoundLine& line : found.lines) append_found_line(out, line, found.currency);
-    out += ']';
+    JSONList lines = object.list("lines");
+    for (const FoundLine& line : found.lines) append_found_line(lines.next(), line, found.currency);
 }
 
 }  // namespace
@@ -77,20 +76,23 @@ std::string found_at_stripe_json(const AuctionBook& book, const CardCourier& cou
                           [](const auto* one) { return one->lacks_reduction; });
     const std::int64_t refunds = std::ranges::count_if(cards.found, &FoundMoney::is_refund);
 
-    std::string out = "{";
-    JSONMembers members(out);
-    members.text("state", state_of_search(cards, courier));
-    members.number("payments", std::ssize(listed) - refunds);
-    members.number("orders", orders);
-    members.number("refunds", refunds);
-    members.number("to_assign", settled - listed.begin());
-    if (!page.is_requested()) listed.resize(std::min(listed.size(), limits::max_listed_findings));
-    // Pages are ordered by time, because an assignment changes the order above.
-    listed = page.select(std::move(listed),
-                         [](const FoundMoney* one) { return list_key(one->time_us, one->id); });
-    members.begin("found") += '[';
-    for (const FoundMoney* const found : listed) append_found_money(out, *found, book);
-    return out + "]}";
+    std::string out;
+    {
+        JSONObject members(out);
+        members.text("state", state_of_search(cards, courier));
+        members.number("payments", std::ssize(listed) - refunds);
+        members.number("orders", orders);
+        members.number("refunds", refunds);
+        members.number("to_assign", settled - listed.begin());
+        if (!page.is_requested())
+            listed.resize(std::min(listed.size(), limits::max_listed_findings));
+        // Pages are ordered by time, because an assignment changes the order above.
+        listed = page.select(std::move(listed),
+                             [](const FoundMoney* one) { return list_key(one->time_us, one->id); });
+        JSONList rows = members.list("found");
+        for (const FoundMoney* const found : listed) append_found_money(rows.next(), *found, book);
+    }
+    return out;
 }
 
 }  // namespace gavel::auction

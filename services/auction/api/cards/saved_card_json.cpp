@@ -26,7 +26,7 @@ void add_own_consents(JSONMembers& members, const AuctionBook& book, AccountNumb
         }
         append_limit(entry, limit_in(&sale, book.accounts(), number));
     }
-    if (!entries.empty()) members.begin("card_consents") += '[' + entries + ']';
+    if (!entries.empty()) members.list("card_consents").next() += entries;
 }
 
 void add_held_order(JSONMembers& members, const AuctionBook& book, const CallingAccount& caller) {
@@ -48,16 +48,14 @@ void add_held_order(JSONMembers& members, const AuctionBook& book, const Calling
     const bool may_pay = !keep || keep->credential == caller.credential;
     held.text_or_null("url", may_pay ? page->url : "");
     if (keep) SaleObject(held.begin("keep_card"), *sale).units("up_to", keep->units);
-    std::string& lines = held.begin("lines") += '[';
-    for (const OrderId id : orders_of_purchase(sale->ledger, page->order)) {
-        const Order& one = sale->ledger.order(id);
-        SaleObject line(lines, *sale);
-        line.text("item_id", std::to_string(one.item));
-        line.text("name", sale->items.at(one.item).details.name);
-        line.number("quantity", one.quantity);
-        line.units("amount", one.amount);
-    }
-    lines += ']';
+    held.list("lines", orders_of_purchase(sale->ledger, page->order),
+              [sale](SaleObject& line, OrderId id) {
+                  const Order& one = sale->ledger.order(id);
+                  line.text("item_id", std::to_string(one.item));
+                  line.text("name", sale->items.at(one.item).details.name);
+                  line.number("quantity", one.quantity);
+                  line.units("amount", one.amount);
+              });
 }
 
 }  // namespace

@@ -126,9 +126,9 @@ std::string deletion_warning(const std::vector<UnsettledSale>& sales,
 void answer_with_unsettled(AuctionHouse& house, AccountNumber number, const Responder& respond) {
     count_unpaid_lots(house, number, [&house, number, respond](std::optional<std::int64_t> lots) {
         if (!lots) return respond(archive_unavailable());
-        std::string body = R"({"sales":[)";
+        std::string sales;
         for (const UnsettledSale& one : unsettled_sales(house.live().book(), number)) {
-            SaleObject row(body, *one.sale);
+            SaleObject row(sales, *one.sale);
             row.text("sale_id", std::to_string(one.sale->id));
             row.text("sale_name", one.sale->details.name);
             row.text("currency", one.sale->details.currency.code);
@@ -138,8 +138,13 @@ void answer_with_unsettled(AuctionHouse& house, AccountNumber number, const Resp
             row.number("waiting_receipts", one.waiting_receipts);
             if (one.unsent_parcels != 0) row.number("unsent_parcels", one.unsent_parcels);
         }
-        respond(JSONResponse::rendered(200,
-                                       body + R"(],"unpaid_lots":)" + std::to_string(*lots) + '}'));
+        std::string body;
+        {
+            JSONObject members(body);
+            members.list("sales").next() += sales;
+            members.number("unpaid_lots", *lots);
+        }
+        respond(JSONResponse::rendered(200, std::move(body)));
     });
 }
 

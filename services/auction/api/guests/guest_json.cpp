@@ -118,7 +118,7 @@ void append_own_entries(std::string& out, const AuctionBook& book, AccountNumber
         entry.text("sale_id", std::to_string(id));
         add_entry(entry, sale, book.accounts(), number);
     }
-    if (!entries.empty()) out += R"(,"guest_of":[)" + entries + ']';
+    if (!entries.empty()) JSONMembers(out, false).list("guest_of").next() += entries;
 }
 
 }  // namespace gavel::auction

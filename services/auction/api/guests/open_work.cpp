@@ -241,17 +241,17 @@ void OpenWork::add_unnamed_givers(std::string& out, const AuctionBook& book,
 }
 
 std::string OpenWork::finish(const AuctionBook& book, const Sale& sale, std::int64_t now_us) const {
-    std::string out = R"({"open_work":[)";
+    std::string entries;
     const auto add_sum = [&](const char* kind, const Sum& sum) {
         if (sum.count == 0) return;
-        SaleObject entry(out, sale);
+        SaleObject entry(entries, sale);
         add_count(entry, kind, sum.count);
         if (sum.units != 0) entry.units("amount", sum.units);
     };
-    add_knocked_down(out, book, sale);
-    add_unknown_paddles(out, book, sale);
-    add_waiting_guests(out, book, sale);
-    add_offers(out, book, sale, now_us);
+    add_knocked_down(entries, book, sale);
+    add_unknown_paddles(entries, book, sale);
+    add_waiting_guests(entries, book, sale);
+    add_offers(entries, book, sale, now_us);
     add_sum("delivery_unchosen", unchosen_deliveries_);
     add_sum("postage", missing_postage_);
     add_sum("pending_charge", pending_charges_);
@@ -261,10 +261,12 @@ std::string OpenWork::finish(const AuctionBook& book, const Sale& sale, std::int
     add_sum("uncollected", uncollected_);
     add_sum("unpaid_consignor", unpaid_consignors_);
     add_sum("credit", credit_);
-    add_card_cases(out, book, sale);
+    add_card_cases(entries, book, sale);
     add_sum("found_payment", found_payments(book, sale));
-    add_unnamed_givers(out, book, sale);
-    return out + "]}";
+    add_unnamed_givers(entries, book, sale);
+    std::string body;
+    JSONObject(body).list("open_work").next() += entries;
+    return body;
 }
 
 }  // namespace gavel::auction

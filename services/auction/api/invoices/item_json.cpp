@@ -91,12 +91,8 @@ class ItemWriter : public SaleObject {
         : SaleObject(out, sale), currency_(sale.details.currency) {}
 
     void amounts(std::string_view name, const std::vector<std::int64_t>& all) {
-        begin(name) += '[';
-        for (const std::int64_t amount : all) {
-            if (out_.back() != '[') out_ += ',';
-            append_units(out_, amount, currency_);
-        }
-        out_ += ']';
+        JSONList entries = list(name);
+        for (const std::int64_t amount : all) append_units(entries.next(), amount, currency_);
     }
     void units_with_tax(std::string_view name, std::int64_t net, Percent tax) {
         units(name, net + tax_on(net, tax, currency_.smallest_units()));
@@ -292,19 +288,15 @@ void append_item(std::string& out, const Sale& sale, ItemId id, const AccountTab
     for (const ItemField& row : all_item_fields) row.write(members, row.name, item);
     members.number("count", item.count);
     members.units("total", item.total);
-    members.begin("givers") += '[';
+    JSONList givers = members.list("givers");
     for (auto giver = item.givers.rbegin(); giver != item.givers.rend(); ++giver) {
-        if (!may_name_giver(sale, giver->first, giver->second, accounts)) continue;
-        if (out.back() != '[') out += ',';
-        append_json_string(out, giver->second);
+        if (may_name_giver(sale, giver->first, giver->second, accounts)) givers.text(giver->second);
     }
-    out += ']';
 }
 
 void append_items(std::string& out, const Sale& sale, const AccountTable* accounts) {
-    out += '[';
-    for (const auto& [id, item] : sale.items) append_item(out, sale, id, accounts);
-    out += ']';
+    JSONList items(out);
+    for (const auto& [id, item] : sale.items) append_item(items.next(), sale, id, accounts);
 }
 
 void append_order(std::string& out, const Sale& sale, OrderId id) {

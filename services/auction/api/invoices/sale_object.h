@@ -29,26 +29,26 @@ class SaleObject : public JSONObject {
     using JSONObject::list;
     // Writes an array with one object for each item. `each(object, item)` adds its members.
     void list(std::string_view name, const auto& items, const auto& each) {
-        begin(name) += '[';
+        JSONList entries = JSONObject::list(name);
         for (const auto& item : items) {
-            SaleObject object(out_, sale_);
-            each(object, item);
+            SaleObject entry(entries.next(), sale_);
+            each(entry, item);
         }
-        out_ += ']';
     }
 
     // Statements are "S1", "S2", … The documents of a rehearsal begin with "R".
     void document_number(const Document& document, Side side) {
         const std::string number = number_text(side == Side::consignor ? "S" : "", document.number);
         const bool has_letters = side == Side::consignor || sale_.details.is_rehearsal;
-        begin("number") += has_letters ? '"' + number + '"' : number;
+        if (has_letters) return text("number", number);
+        begin("number") += number;
     }
     std::string number_text(const char* series, std::uint64_t number) const {
         return std::string(sale_.details.is_rehearsal ? "R" : "") + series + std::to_string(number);
     }
     void party(const Party& one) {
         const AccountNumber account = account_named(one.bidder);
-        begin("account") += account == 0 ? "null" : std::to_string(account);
+        account == 0 ? null("account") : append_number(begin("account"), account);
         text("bidder", one.bidder);
     }
     void addressee(const nlohmann::json& person) {

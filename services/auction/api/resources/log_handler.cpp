@@ -74,18 +74,21 @@ class LogHandler : public JSONRequestHandler {
         for (auto day = days.rbegin(); day != days.rend(); ++day) newest.push_back(&*day);
         if (!page.is_requested()) newest.resize(std::min<std::size_t>(limit, newest.size()));
         const auto key_of = [](const HeadsOfDay* one) { return list_key(~one->day); };
-        std::string body = R"({"log_id":)";
-        append_json_string(body, house_.log_id());
-        body += R"(,"heads":[)";
-        for (const HeadsOfDay* const day : page.select(std::move(newest), key_of)) {
-            JSONObject members(body);
-            members.text("day", utc_day_text(day->day));
-            members.number("index", static_cast<std::int64_t>(day->index));
-            members.number("time_us", day->time_us);
-            members.number("auctions", day->count);
-            members.hex("sha256", bytes_of(day->sha256));
+        std::string body;
+        {
+            JSONObject object(body);
+            object.text("log_id", house_.log_id());
+            JSONList heads = object.list("heads");
+            for (const HeadsOfDay* const day : page.select(std::move(newest), key_of)) {
+                JSONObject members = heads.object();
+                members.text("day", utc_day_text(day->day));
+                members.number("index", static_cast<std::int64_t>(day->index));
+                members.number("time_us", day->time_us);
+                members.number("auctions", day->count);
+                members.hex("sha256", bytes_of(day->sha256));
+            }
         }
-        return page.answer(body + "]}");
+        return page.answer(std::move(body));
     }
 
     void read_daily_heads(const JSONRequest& request, const Responder& respond) {
@@ -144,9 +147,13 @@ class LogHandler : public JSONRequestHandler {
         const bool may_be_ahead = house_.has_replicas() && log_id;
         if ((log_id && *log_id != house_.log_id()) ||
             (after > house_.feed().index() && !may_be_ahead)) {
-            std::string body = R"({"error":"the feed does not continue there","log_id":)";
-            append_json_string(body, house_.log_id());
-            body += R"(,"oldest_index":1})";
+            std::string body;
+            {
+                JSONObject members(body);
+                members.text("error", "the feed does not continue there");
+                members.text("log_id", house_.log_id());
+                members.number("oldest_index", 1);
+            }
             respond(JSONResponse::rendered(410, std::move(body)));
             return;
         }
