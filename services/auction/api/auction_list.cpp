@@ -156,6 +156,80 @@ void add_archived(ArchivedAuctions& archived, const std::vector<LeftAuction>& fo
     }
 }
 
+// Where a page of the list begins, and how many auctions it may have.
+struct ListRange {
+    std::uint64_t after = 0;  // the number of an auction
+    std::size_t first = 0;    // the position in the sale's catalogue
+    std::size_t limit = 0;
+};
+
+ListRange list_range(const AuctionBook& book, const AuctionListQuery& query, const Auction* last) {
+    ListRange range{.after = last == nullptr ? 0 : last->number, .limit = query.limit};
+    if (!query.paged) {
+        range.limit = limits::max_listed_auctions;
+        range.after =
+            book.created_count() - std::min<std::uint64_t>(book.created_count(), range.limit);
+    }
+    const Sale* const sale = book.sales().find(query.sale_id.value_or(0));
+    if (query.sale_id && sale == nullptr) throw HTTPError(404, no_sale_message);
+    if (sale != nullptr && last != nullptr) {
+        if (last->sale_id() != sale->id) {
+            throw invalid_field("after", "after must be the id of a lot of this sale");
+        }
+        range.first = sale->position_of(last->place->lot_number) + 1;
+    }
+    return range;
+}
+
+// The auctions that have left the book and may be on the page.
+Task<ArchivedAuctions> archived_in_range(AuctionHouse* house, AuctionListQuery query,
+                                         ListRange range) {
+    if (!house->live().book().some_have_left() || query.status == AuctionStatus::open) {
+        co_return ArchivedAuctions();
+    }
+    std::vector<AuctionId> lots;
+    if (query.is_search()) {
+        const AuctionBook& book = house->live().book();
+        const bool skips_lots = query.status || query.words || query.category;
+        if (const Sale* const sale = book.sales().find(query.sale_id.value_or(0))) {
+            lots = archived_lots(book, *sale, range.first, skips_lots ? SIZE_MAX : range.limit + 1);
+        }
+        if (lots.empty()) co_return ArchivedAuctions();
+        range.after = 0;
+    }
+    // The archive's thread decodes and searches them, so the loop gets no more than one page.
+    const auto archived = std::make_shared<ArchivedAuctions>();
+    const ArchiveReader add_stored = [archived, query, range, lots](Archive& archive) {
+        if (lots.empty()) {
+            add_archived(*archived,
+                         archive.created_after(range.after, query.status, range.limit + 1), query,
+                         range.after);
+        }
+        for (std::size_t i = 0; i < lots.size() && archived->size() <= range.limit; ++i) {
+            add_archived(*archived, archive.read(lots[i]), query, range.after);
+        }
+        return std::vector<LeftAuction>();
+    };
+    const std::vector<LeftAuction> unstored = co_await left_auctions(house, add_stored);
+    add_archived(*archived, unstored, query, range.after);
+    std::erase_if(*archived, [house](const auto& one) {
+        return house->live().book().find(one.second.id) != nullptr;  // recalled meanwhile
+    });
+    co_return std::move(*archived);
+}
+
+// `owner` holds the task of this coroutine, and is released when the task ends or is abandoned.
+Task<> respond_at_end(Task<Response> task, Responder respond,
+                      [[maybe_unused]] std::shared_ptr<Tasks> owner) {
+    Response response;
+    try {
+        response = co_await task;
+    } catch (const HTTPError& error) {
+        response = JSONResponse::error(error);
+    }
+    respond(std::move(response));
+}
+
 }  // namespace
 
 std::vector<AuctionId> archived_lots(const AuctionBook& book, const Sale& sale, std::size_t first,
@@ -168,7 +242,7 @@ std::vector<AuctionId> archived_lots(const AuctionBook& book, const Sale& sale, 
     return ids;
 }
 
-std::function<std::vector<LeftAuction>(Archive&)> reader_of(std::vector<AuctionId> ids) {
+ArchiveReader reader_of(std::vector<AuctionId> ids) {
     return [ids = std::move(ids)](Archive& archive) {
         std::vector<LeftAuction> found;
         for (const AuctionId id : ids) {
@@ -176,6 +250,15 @@ std::function<std::vector<LeftAuction>(Archive&)> reader_of(std::vector<AuctionI
         }
         return found;
     };
+}
+
+Task<std::vector<LeftAuction>> left_auctions(AuctionHouse* house, ArchiveReader read) {
+    using Found = std::optional<std::vector<LeftAuction>>;
+    const auto reading =
+        task_from<Found>([&](auto done) { house->read_archive(std::move(read), done); });
+    Found found = co_await reading;
+    if (!found) throw HTTPError(archive_unavailable());
+    co_return *std::move(found);
 }
 
 void visit_archived(AuctionHouse& house, std::vector<AuctionId> ids,
@@ -199,95 +282,49 @@ void visit_archived(AuctionHouse& house, std::vector<AuctionId> ids,
     });
 }
 
-void when_found(AuctionHouse& house, std::optional<AuctionId> after, const Responder& respond,
-                const std::function<void(const Auction* last)>& then) {
-    const auto answer = [&house, after, respond, then](AuctionHouse::ArchiveRead read) {
-        if (read == AuctionHouse::ArchiveRead::unavailable) return respond(archive_unavailable());
-        const Auction* const last = after ? house.live().find(*after) : nullptr;
-        if (!after || last != nullptr) return then(last);
-        respond(JSONResponse::error(invalid_field("after", "after must be the id of an auction")));
-    };
-    if (after && house.live().book().may_have_left(*after)) {
-        return house.read_archived(*after, answer);
+Task<const Auction*> last_listed(AuctionHouse* house, std::optional<AuctionId> after) {
+    if (!after) co_return nullptr;
+    if (house->live().book().may_have_left(*after)) {
+        using Read = AuctionHouse::ArchiveRead;
+        const auto reading =
+            task_from<Read>([&](auto done) { house->read_archived(*after, done); });
+        const Read read = co_await reading;
+        if (read == Read::unavailable) throw HTTPError(archive_unavailable());
     }
-    answer(AuctionHouse::ArchiveRead::absent);
+    const Auction* const last = house->live().find(*after);
+    if (last == nullptr) throw invalid_field("after", "after must be the id of an auction");
+    co_return last;
 }
 
-namespace {
+Task<Response> auction_list_response(AuctionHouse* house, AuctionListQuery query) {
+    const Auction* const last = co_await last_listed(house, query.after);
+    const ListRange range = list_range(house->live().book(), query, last);
+    ArchivedAuctions archived = co_await archived_in_range(house, query, range);
 
-void answer_after(const Auction* last, AuctionHouse& house, const AuctionListQuery& query,
-                  const Responder& respond) {
-    const AuctionBook& book = house.live().book();
-    std::uint64_t after = last == nullptr ? 0 : last->number;
-    std::size_t limit = query.limit;
-    if (!query.paged) {
-        limit = limits::max_listed_auctions;
-        after = book.created_count() - std::min<std::uint64_t>(book.created_count(), limit);
+    const LiveBook& live = house->live();
+    const auto page = std::make_shared<AuctionPage>(live, query, range.limit, std::move(archived));
+    if (!query.sale_id) {
+        page->choose(range.after);
+    } else if (const Sale* const sale = live.book().sales().find(*query.sale_id)) {
+        page->choose(*sale, range.first);
     }
-    const Sale* const sale = book.sales().find(query.sale_id.value_or(0));
-    if (query.sale_id && sale == nullptr) return respond(JSONResponse::error(404, no_sale_message));
-    std::size_t first = 0;  // in the sale's catalogue
-    if (sale != nullptr && last != nullptr) {
-        if (last->sale_id() != sale->id) {
-            return respond(JSONResponse::error(
-                invalid_field("after", "after must be the id of a lot of this sale")));
-        }
-        first = sale->position_of(last->place->lot_number) + 1;
-    }
-    const auto answer = [&house, query, after, first, limit, respond](ArchivedAuctions archived) {
-        const auto page =
-            std::make_shared<AuctionPage>(house.live(), query, limit, std::move(archived));
-        if (!query.sale_id) {
-            page->choose(after);
-        } else if (const Sale* const now = house.live().book().sales().find(*query.sale_id)) {
-            page->choose(*now, first);
-        }
-        Response response =
-            response_in_pieces(house.scheduler(), "application/json",
-                               [page](std::string& out) { return page->append_piece(out); });
-        response.headers.set("Gavel-Index", std::to_string(house.live().book().last_index()));
-        if (query.paged) response.headers.set(next_header, page->next());
-        if (!query.paged && after > 0) response.headers.set("Gavel-Truncated", "true");
-        respond(std::move(response));
-    };
-    if (!book.some_have_left() || query.status == AuctionStatus::open) return answer({});
-    std::vector<AuctionId> lots;
-    if (query.is_search()) {
-        const bool skips_lots = query.status || query.words || query.category;
-        if (sale != nullptr)
-            lots = archived_lots(book, *sale, first, skips_lots ? SIZE_MAX : limit + 1);
-        if (lots.empty()) return answer({});
-        after = 0;
-    }
-    // The archive's thread decodes and searches them, so the loop gets no more than one page.
-    const auto archived = std::make_shared<ArchivedAuctions>();
-    house.read_archive(
-        [archived, after, query, limit, lots](Archive& archive) {
-            if (lots.empty())
-                add_archived(*archived, archive.created_after(after, query.status, limit + 1),
-                             query, after);
-            for (std::size_t i = 0; i < lots.size() && archived->size() <= limit; ++i) {
-                add_archived(*archived, archive.read(lots[i]), query, after);
-            }
-            return std::vector<LeftAuction>();
-        },
-        [&house, archived, query, after, answer, respond](const auto& unstored) {
-            if (!unstored) return respond(archive_unavailable());
-            add_archived(*archived, *unstored, query, after);
-            std::erase_if(*archived, [&house](const auto& one) {
-                return house.live().book().find(one.second.id) != nullptr;  // recalled meanwhile
-            });
-            answer(std::move(*archived));
-        });
+    Response response =
+        response_in_pieces(house->scheduler(), "application/json",
+                           [page](std::string& out) { return page->append_piece(out); });
+    response.headers.set("Gavel-Index", std::to_string(live.book().last_index()));
+    if (query.paged) response.headers.set(next_header, page->next());
+    if (!query.paged && range.after > 0) response.headers.set("Gavel-Truncated", "true");
+    co_return response;
 }
-
-}  // namespace
 
 void answer_with_auctions(AuctionHouse& house, const AuctionListQuery& query,
                           const Responder& respond) {
-    when_found(house, query.after, respond, [&house, query, respond](const Auction* last) {
-        answer_after(last, house, query, respond);
-    });
+    respond_with(auction_list_response(&house, query), respond);
+}
+
+void respond_with(Task<Response> task, const Responder& respond) {
+    const auto owner = std::make_shared<Tasks>();
+    owner->add(respond_at_end(std::move(task), respond, owner));
 }
 
 }  // namespace gavel::auction

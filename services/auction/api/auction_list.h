@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/http/response.h"
+#include "common/runtime/task.h"
 #include "services/auction/house/auction_house.h"
 #include "services/contract/input.h"
 
@@ -12,26 +13,32 @@ namespace gavel::auction {
 
 // {"auctions": […]} in order of creation, from the book and the archive, and for all pages but the
 // last one "next", the `after` of the next page. A sale's lots are in catalogue order; other
-// searches leave out the archive. 400 if `after` is no auction; 404 for an unknown sale; 503 if the
-// archive cannot be read now. Borrows the house.
+// searches leave out the archive. Throws HTTPError 400 if `after` is no auction, 404 for an unknown
+// sale, and 503 if the archive cannot be read now. Borrows the house.
+Task<Response> auction_list_response(AuctionHouse* house, AuctionListQuery query);
 void answer_with_auctions(AuctionHouse& house, const AuctionListQuery& query,
                           const Responder& respond);
 
 // The lots of the sale that have left the book, at most `most` from this position in its catalogue.
 std::vector<AuctionId> archived_lots(const AuctionBook& book, const Sale& sale,
                                      std::size_t first = 0, std::size_t most = SIZE_MAX);
-// For AuctionHouse::read_archive().
-std::function<std::vector<LeftAuction>(Archive&)> reader_of(std::vector<AuctionId> ids);
+using ArchiveReader = std::function<std::vector<LeftAuction>(Archive&)>;
+ArchiveReader reader_of(std::vector<AuctionId> ids);
+// The result of AuctionHouse::read_archive(). Throws HTTPError 503 if there is none.
+Task<std::vector<LeftAuction>> left_auctions(AuctionHouse* house, ArchiveReader read);
 // Passes each of these archived lots to `visit`, which runs on another thread for most of them and
 // can see a lot twice. Then calls `then` on the loop, with false if the archive cannot be read now.
 void visit_archived(AuctionHouse& house, std::vector<AuctionId> ids,
                     const std::function<void(const Auction&)>& visit,
                     const std::function<void(bool)>& then);
 
-// For a list that continues after an auction: reads it, from the archive if necessary, and passes
-// it to `then`, which may use it until it returns. Passes null if `after` is nothing. Answers with
-// 400 or 503 if there is no such auction or it cannot be read.
-void when_found(AuctionHouse& house, std::optional<AuctionId> after, const Responder& respond,
-                const std::function<void(const Auction* last)>& then);
+// The auction after which a list continues, from the archive if necessary; null if `after` is
+// nothing. It is valid until the caller suspends. Throws HTTPError 400 if there is no such auction,
+// and 503 if it cannot be read now.
+Task<const Auction*> last_listed(AuctionHouse* house, std::optional<AuctionId> after);
+
+// Responds with the task's result or its HTTPError, for a caller that has a Responder. Like a chain
+// of callbacks, the task lives as long as the callback for which it waits.
+void respond_with(Task<Response> task, const Responder& respond);
 
 }  // namespace gavel::auction

@@ -353,13 +353,36 @@ std::string settlement_page(const LiveBook& live, const SalesWithLedgers& sales,
 
 namespace {
 
-// Reads the ledgers of the archived lots first.
-void answer_with_lots(AuctionHouse& house, const SettlementQuery& query, const Place& start,
-                      const std::vector<LeftAuction>& found, const Responder& respond) {
-    const auto archived = std::make_shared<std::map<Place, Auction>>();
-    std::set<SaleId> sale_ids;
-    std::set<AuctionId> lots;
-    const std::vector<Place> runs = runs_of(query, start, house.live().book());
+// The lots that have left the book and may be on the page.
+Task<std::vector<LeftAuction>> won_in_archive(AuctionHouse& house, const SettlementQuery& query,
+                                              const Place& start) {
+    const AuctionBook& book = house.live().book();
+    // `among` is nothing, or the ids of a sale's lots.
+    const auto next_lots = [&](const auto&... among) {
+        return [runs = runs_of(query, start, book), most = query.limit + 1,
+                among...](Archive& archive) {
+            std::vector<LeftAuction> all;
+            for (const Place& run : runs) {
+                for (auto& lot : archive.won_after(run, most, among...))
+                    all.push_back(std::move(lot));
+            }
+            return all;
+        };
+    };
+    const Sale* const sale = book.sales().find(query.sale_id.value_or(0));
+    if (query.sale_id && sale == nullptr) throw HTTPError(404, no_sale_message);
+    if (!book.some_have_left()) return ready(std::vector<LeftAuction>());
+    if (sale == nullptr) return left_auctions(&house, next_lots());
+    const auto lots = archived_lots(book, *sale);
+    if (lots.size() <= query.limit) return left_auctions(&house, reader_of(lots));
+    return left_auctions(&house, next_lots(lots));
+}
+
+// Decodes the lots, and keeps those that are in one of the page's runs.
+std::map<Place, Auction> lots_in_runs(const std::vector<LeftAuction>& found,
+                                      const SettlementQuery& query,
+                                      const std::vector<Place>& runs) {
+    std::map<Place, Auction> lots;
     for (const LeftAuction& left : found) {
         if (!left.is_auction()) continue;
         Auction auction = read_auction(left.state);
@@ -368,57 +391,51 @@ void answer_with_lots(AuctionHouse& house, const SettlementQuery& query, const P
             return place && *place > run && (!query.bidder || place->has_same_bidder(run));
         };
         if (!place || std::none_of(runs.begin(), runs.end(), is_in)) continue;
-        if (!query.is_public) sale_ids.insert(auction.sale_id());
-        lots.insert(auction.id);
-        archived->emplace(*place, std::move(auction));
+        lots.emplace(*place, std::move(auction));
     }
-    const auto has_bought = [lots](const PartyId&, const Party& party) {
+    return lots;
+}
+
+// The ledgers that the page needs for these lots. Nothing if the archive cannot be read now.
+Task<std::optional<SalesWithLedgers>> ledgers_of_lots(AuctionHouse& house,
+                                                      const SettlementQuery& query,
+                                                      const std::map<Place, Auction>& lots) {
+    std::set<SaleId> sale_ids;
+    std::set<AuctionId> ids;
+    for (const auto& [place, lot] : lots) {
+        if (!query.is_public) sale_ids.insert(lot.sale_id());
+        ids.insert(lot.id);
+    }
+    const auto has_bought = [ids](const PartyId&, const Party& party) {
         return std::any_of(party.bought.begin(), party.bought.end(),
-                           [&lots](AuctionId id) { return lots.contains(id); });
+                           [&ids](AuctionId id) { return ids.contains(id); });
     };
-    house.ledgers().read(sale_ids, has_bought, [=, &house](const SalesWithLedgers* sales) {
-        if (sales == nullptr) return respond(archive_unavailable());
-        std::erase_if(*archived, [&house](const auto& lot) {
-            return house.live().book().find(lot.second.id) != nullptr;  // recalled meanwhile
+    return task_from<std::optional<SalesWithLedgers>>([&](auto done) {
+        house.ledgers().read(sale_ids, has_bought, [done](const SalesWithLedgers* sales) {
+            sales == nullptr ? done(std::nullopt) : done(*sales);
         });
-        respond(JSONResponse::rendered(200, settlement_page(house.live(), *sales, query, start,
-                                                            house.clock().now_us(), *archived)));
     });
 }
 
 }  // namespace
 
+Task<Response> settlement_response(AuctionHouse* house, SettlementQuery query) {
+    const Auction* const last = co_await last_listed(house, query.after);
+    const Place start = start_of(query, last);
+    const std::vector<LeftAuction> found = co_await won_in_archive(*house, query, start);
+    auto archived = lots_in_runs(found, query, runs_of(query, start, house->live().book()));
+    const auto sales = co_await ledgers_of_lots(*house, query, archived);
+    if (!sales) throw HTTPError(archive_unavailable());
+    std::erase_if(archived, [house](const auto& lot) {
+        return house->live().book().find(lot.second.id) != nullptr;  // recalled meanwhile
+    });
+    co_return JSONResponse::rendered(200, settlement_page(house->live(), *sales, query, start,
+                                                          house->clock().now_us(), archived));
+}
+
 void answer_with_settlement(AuctionHouse& house, const SettlementQuery& query,
                             const Responder& respond) {
-    const auto read = [&house, query, respond](const Auction* last) {
-        const Place start = start_of(query, last);
-        const auto answer = [&house, query, start, respond](const auto& found) {
-            if (!found) return respond(archive_unavailable());
-            answer_with_lots(house, query, start, *found, respond);
-        };
-        const AuctionBook& book = house.live().book();
-        // `among` is nothing, or the ids of a sale's lots.
-        const auto next_lots = [&](const auto&... among) {
-            return [runs = runs_of(query, start, book), most = query.limit + 1,
-                    among...](Archive& archive) {
-                std::vector<LeftAuction> all;
-                for (const Place& run : runs) {
-                    for (auto& lot : archive.won_after(run, most, among...))
-                        all.push_back(std::move(lot));
-                }
-                return all;
-            };
-        };
-        const Sale* const sale = book.sales().find(query.sale_id.value_or(0));
-        if (query.sale_id && sale == nullptr)
-            return respond(JSONResponse::error(404, no_sale_message));
-        if (!book.some_have_left()) return answer(std::optional(std::vector<LeftAuction>()));
-        if (sale == nullptr) return house.read_archive(next_lots(), answer);
-        const auto lots = archived_lots(book, *sale);
-        if (lots.size() <= query.limit) return house.read_archive(reader_of(lots), answer);
-        house.read_archive(next_lots(lots), answer);
-    };
-    when_found(house, query.after, respond, read);
+    respond_with(settlement_response(&house, query), respond);
 }
 
 }  // namespace gavel::auction

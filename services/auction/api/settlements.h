@@ -8,6 +8,7 @@
 #include <string>
 
 #include "common/http/response.h"
+#include "common/runtime/task.h"
 #include "services/auction/book/command.h"
 #include "services/auction/house/auction_house.h"
 #include "services/contract/limits.h"
@@ -46,8 +47,9 @@ std::string settlement_page(const LiveBook& live, const SalesWithLedgers& sales,
 // The place after which the page starts. `last` is the auction SettlementQuery::after, or null.
 SettlementIndex::Place start_of(const SettlementQuery& query, const Auction* last);
 
-// Answers with that page, and reads the auctions that have left the book: 503 if that is impossible
-// now. Borrows the house.
+// That page, with the auctions that have left the book. Throws HTTPError 400 if `after` is no
+// auction, 404 for an unknown sale, and 503 if the archive cannot be read now. Borrows the house.
+Task<Response> settlement_response(AuctionHouse* house, SettlementQuery query);
 void answer_with_settlement(AuctionHouse& house, const SettlementQuery& query,
                             const Responder& respond);
 

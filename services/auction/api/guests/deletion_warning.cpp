@@ -1,7 +1,5 @@
 #include "services/auction/api/guests/deletion_warning.h"
 
-#include <functional>
-#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -9,6 +7,7 @@
 
 #include "common/base/json.h"
 #include "services/auction/api/answers.h"
+#include "services/auction/api/auction_list.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/api/settlements.h"
 #include "services/auction/book/guests/tickets.h"
@@ -67,25 +66,25 @@ std::int64_t unpaid_lots_on(const nlohmann::json& page) {
     return count;
 }
 
-// Counts the account's unpaid lots outside sales, which have no invoice and can be archived. Passes
-// nothing to `then` if the archive cannot be read.
-void count_unpaid_lots(AuctionHouse& house, AccountNumber number,
-                       const std::function<void(std::optional<std::int64_t>)>& then,
-                       std::optional<AuctionId> after = {}, std::int64_t earlier = 0) {
+// Counts the account's unpaid lots outside sales, which have no invoice and can be archived.
+// Nothing if the archive cannot be read.
+Task<std::optional<std::int64_t>> count_unpaid_lots(AuctionHouse* house, AccountNumber number) {
     SettlementQuery query;
     query.bidder = name_of_account(number);
     query.is_public = true;  // it then reads no ledgers
-    query.after = after;
     query.limit = limits::max_settlement_page;
-    const auto take_page = [&house, number, then, earlier](const Response& response) {
-        if (response.status != 200) return then(std::nullopt);
-        const nlohmann::json page = parse_json(response.body);
-        const std::int64_t count = earlier + unpaid_lots_on(page);
-        const auto next = parse_id(text_member(page, "next"));
-        if (!next) return then(count);
-        count_unpaid_lots(house, number, then, next, count);
-    };
-    answer_with_settlement(house, query, Responder(take_page));
+    std::int64_t count = 0;
+    try {
+        do {
+            const Response response = co_await settlement_response(house, query);
+            const nlohmann::json page = parse_json(response.body);
+            count += unpaid_lots_on(page);
+            query.after = parse_id(text_member(page, "next"));
+        } while (query.after);
+    } catch (const HTTPError&) {
+        co_return std::nullopt;
+    }
+    co_return count;
 }
 
 std::string counted_text(std::int64_t count, const char* noun) {
@@ -121,31 +120,44 @@ std::string deletion_warning(const std::vector<UnsettledSale>& sales,
     return text;
 }
 
+Task<Response> warn_of_deletion(AuctionHouse* house, AccountNumber number, std::int64_t receipts,
+                                Response deleted) {
+    const std::optional<std::int64_t> lots = co_await count_unpaid_lots(house, number);
+    const std::string warning =
+        deletion_warning(unsettled_sales(house->live().book(), number), lots, receipts);
+    if (!warning.empty()) deleted.headers.set("Gavel-Warning", warning);
+    co_return deleted;
+}
+
 }  // namespace
 
-void answer_with_unsettled(AuctionHouse& house, AccountNumber number, const Responder& respond) {
-    count_unpaid_lots(house, number, [&house, number, respond](std::optional<std::int64_t> lots) {
-        if (!lots) return respond(archive_unavailable());
-        std::string sales;
-        for (const UnsettledSale& one : unsettled_sales(house.live().book(), number)) {
-            SaleObject row(sales, *one.sale);
-            row.text("sale_id", std::to_string(one.sale->id));
-            row.text("sale_name", one.sale->details.name);
-            row.text("currency", one.sale->details.currency.code);
-            row.units("invoice_balance", one.invoice_balance);
-            row.units("statement_balance", one.statement_balance);
-            row.number("tickets", one.tickets);
-            row.number("waiting_receipts", one.waiting_receipts);
-            if (one.unsent_parcels != 0) row.number("unsent_parcels", one.unsent_parcels);
-        }
-        std::string body;
+Task<Response> unsettled_response(AuctionHouse* house, AccountNumber number) {
+    const std::optional<std::int64_t> lots = co_await count_unpaid_lots(house, number);
+    if (!lots) co_return archive_unavailable();
+    std::string body;
+    {
+        JSONObject members(body);
         {
-            JSONObject members(body);
-            members.list("sales").next() += sales;
-            members.number("unpaid_lots", *lots);
+            JSONList sales = members.list("sales");
+            for (const UnsettledSale& one : unsettled_sales(house->live().book(), number)) {
+                SaleObject row(sales.next(), *one.sale);
+                row.text("sale_id", std::to_string(one.sale->id));
+                row.text("sale_name", one.sale->details.name);
+                row.text("currency", one.sale->details.currency.code);
+                row.units("invoice_balance", one.invoice_balance);
+                row.units("statement_balance", one.statement_balance);
+                row.number("tickets", one.tickets);
+                row.number("waiting_receipts", one.waiting_receipts);
+                if (one.unsent_parcels != 0) row.number("unsent_parcels", one.unsent_parcels);
+            }
         }
-        respond(JSONResponse::rendered(200, std::move(body)));
-    });
+        members.number("unpaid_lots", *lots);
+    }
+    co_return JSONResponse::rendered(200, std::move(body));
+}
+
+void answer_with_unsettled(AuctionHouse& house, AccountNumber number, const Responder& respond) {
+    respond_with(unsettled_response(&house, number), respond);
 }
 
 Responder with_deletion_warning(AuctionHouse& house, AccountNumber number,
@@ -157,13 +169,7 @@ Responder with_deletion_warning(AuctionHouse& house, AccountNumber number,
     }
     return Responder([&house, number, respond, receipts](Response response) {
         if (response.status != 200) return respond(std::move(response));
-        const auto deleted = std::make_shared<Response>(std::move(response));
-        count_unpaid_lots(house, number, [=, &house](std::optional<std::int64_t> lots) {
-            const std::string warning =
-                deletion_warning(unsettled_sales(house.live().book(), number), lots, receipts);
-            if (!warning.empty()) deleted->headers.set("Gavel-Warning", warning);
-            respond(std::move(*deleted));
-        });
+        respond_with(warn_of_deletion(&house, number, receipts, std::move(response)), respond);
     });
 }
 
