@@ -3,7 +3,6 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "common/base/json.h"
 #include "common/base/json_writer.h"
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
@@ -16,6 +15,7 @@
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/json/fees_json.h"
 #include "services/auction/json/public_auction.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"
 
@@ -25,20 +25,11 @@ namespace {
 using nlohmann::json;
 using Place = SettlementIndex::Place;
 
-AuctionId read_auction_id(const json& value, std::size_t position) {
-    if (value.is_number_unsigned()) return value.get<AuctionId>();
-    const auto id = parse_id(value.is_string() ? value.get_ref<const std::string&>() : "");
-    if (!id)
-        throw invalid_field(entry_path("auctions", position), "auctions must be a list of ids");
+AuctionId read_auction_id(const Field& entry) {
+    if (entry.value.is_number_unsigned()) return entry.value.get<AuctionId>();
+    const auto id = parse_id(entry.value.is_string() ? entry.text() : "");
+    if (!id) throw entry.refusal("auctions must be a list of ids");
     return *id;
-}
-
-std::optional<bool> read_mark(const json& object, const char* name) {
-    const auto found = object.find(name);
-    if (found == object.end() || found->is_null()) return std::nullopt;
-    if (!found->is_boolean())
-        throw invalid_field(name, std::string(name) + " must be true or false");
-    return found->get<bool>();
 }
 
 // Sums have at least one decimal, as in "60.0".
@@ -117,9 +108,8 @@ class Page {
             const Sale* const sale = live_.book().sales().find(auction.place->sale_id);
             if (sale != nullptr && sale->details.is_rehearsal) members.flag("rehearsal", true);
             if (invoiced && sale != nullptr && sale->guests.has_paddles()) {
-                const std::string paddle =
-                    paddle_in(sale, live_.book().accounts(), row_->place.account);
-                members.begin("paddle") += paddle.empty() ? "null" : json_text(json(paddle));
+                members.text_or_null("paddle",
+                                     paddle_in(sale, live_.book().accounts(), row_->place.account));
             }
         }
         const std::string currency = currency_of(auction);
@@ -139,7 +129,7 @@ class Page {
             if (invoiced->share.paid_us != 0) marks.time("paid_at", invoiced->share.paid_us);
             if (invoiced->collected_us != 0) marks.time("collected_at", invoiced->collected_us);
         }
-        if (!settlement.empty()) ((members.begin("settlement") += '{') += settlement) += '}';
+        if (!settlement.empty()) members.object("settlement").members(settlement);
         if (invoiced && invoiced->is_taken()) return;
         if (const auto next = next_offer_now(auction)) {
             JSONObject offer(members.begin("next_offer"));
@@ -180,18 +170,16 @@ class Page {
         const std::string paddle = live_.book().accounts().paddle_of(account);
         const bool is_account = account != 0 && live_.book().accounts().find(account) != nullptr;
         if (is_account && !is_public_ && paddle != std::to_string(account)) {
-            members.begin("paddle") += paddle.empty() ? "null" : json_text(json(paddle));
+            members.text_or_null("paddle", paddle);
         }
-        ((members.begin("lots") += '[') += row_->lots) += ']';
-        std::string& out = members.begin("sums");
-        out += '[';
+        members.list("lots").next() += row_->lots;
+        JSONList list = members.list("sums");
         for (const auto& [currency, sums] : row_->sums) {
-            JSONObject sum(out);
+            JSONObject sum = list.object();
             if (!currency.empty()) sum.text("currency", currency);
             append_units(sum.begin("total"), sums.first, any_currency());
             append_units(sum.begin("owed"), sums.second, any_currency());
         }
-        out += ']';
         row_.reset();
     }
 
@@ -280,16 +268,19 @@ std::string debts_without_lots(const AuctionBook& book, const std::optional<std:
 }  // namespace
 
 MarkSettlement read_marks(const json& object) {
-    const json list = object.value("auctions", json());
-    if (!list.is_array() || list.empty() || list.size() > limits::max_marked_auctions) {
-        throw invalid_field("auctions", "auctions must be a list of 1 to " +
-                                            std::to_string(limits::max_marked_auctions) + " ids");
-    }
+    const json ids = object.value("auctions", json());
+    const Field auctions{ids, "auctions"};
+    auctions.list(
+        1, limits::max_marked_auctions,
+        "auctions must be a list of 1 to " + std::to_string(limits::max_marked_auctions) + " ids");
     MarkSettlement mark;
-    for (const auto& id : list) mark.auctions.push_back(read_auction_id(id, mark.auctions.size()));
-    mark.paid = read_mark(object, "paid");
-    mark.collected = read_mark(object, "collected");
-    if (Fields(object).find("bidder")) mark.bidder = normalize_name(read_bidder(object));
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+        mark.auctions.push_back(read_auction_id(auctions.entry(i, "an auction")));
+    }
+    const Fields fields(object);
+    if (const auto paid = fields.find("paid")) mark.paid = paid->flag();
+    if (const auto collected = fields.find("collected")) mark.collected = collected->flag();
+    if (fields.find("bidder")) mark.bidder = normalize_name(read_bidder(object));
     if (!mark.paid && !mark.collected) throw bad_request("give paid or collected");
     return mark;
 }
@@ -341,29 +332,57 @@ std::string settlement_page(const LiveBook& live, const SalesWithLedgers& sales,
             is_live ? static_cast<void>(++next_live) : static_cast<void>(++next_archived);
         }
     }
-    std::string out = R"({"winners":[)" + page.rows() + ']';
-    if (query.bidder) {
-        std::string offers;
-        for (const Place& first : first_places_of(*query.bidder, live.book())) {
-            append_offers(offers, first, live, page, now_us);
+    std::string out;
+    {
+        JSONObject members(out);
+        members.list("winners").next() += page.rows();
+        if (query.bidder) {
+            std::string offers;
+            for (const Place& first : first_places_of(*query.bidder, live.book())) {
+                append_offers(offers, first, live, page, now_us);
+            }
+            members.list("offers").next() += offers;
         }
-        out += R"(,"offers":[)" + offers + ']';
+        if (query.has_debts) {
+            members.list("debts").next() += debts_without_lots(live.book(), query.bidder);
+        }
+        members.text_or_null("next", has_more ? std::to_string(last_id) : "");
     }
-    if (query.has_debts) {
-        out += R"(,"debts":[)" + debts_without_lots(live.book(), query.bidder) + ']';
-    }
-    return out + R"(,"next":)" + (has_more ? '"' + std::to_string(last_id) + '"' : "null") + '}';
+    return out;
 }
 
 namespace {
 
-// Reads the ledgers of the archived lots first.
-void answer_with_lots(AuctionHouse& house, const SettlementQuery& query, const Place& start,
-                      const std::vector<LeftAuction>& found, const Responder& respond) {
-    const auto archived = std::make_shared<std::map<Place, Auction>>();
-    std::set<SaleId> sale_ids;
-    std::set<AuctionId> lots;
-    const std::vector<Place> runs = runs_of(query, start, house.live().book());
+// The lots that have left the book and may be on the page.
+Task<std::vector<LeftAuction>> won_in_archive(AuctionHouse& house, const SettlementQuery& query,
+                                              const Place& start) {
+    const AuctionBook& book = house.live().book();
+    // `among` is nothing, or the ids of a sale's lots.
+    const auto next_lots = [&](const auto&... among) {
+        return [runs = runs_of(query, start, book), most = query.limit + 1,
+                among...](Archive& archive) {
+            std::vector<LeftAuction> all;
+            for (const Place& run : runs) {
+                for (auto& lot : archive.won_after(run, most, among...))
+                    all.push_back(std::move(lot));
+            }
+            return all;
+        };
+    };
+    const Sale* const sale = book.sales().find(query.sale_id.value_or(0));
+    if (query.sale_id && sale == nullptr) throw HTTPError(404, no_sale_message);
+    if (!book.some_have_left()) return ready(std::vector<LeftAuction>());
+    if (sale == nullptr) return left_auctions(&house, next_lots());
+    const auto lots = archived_lots(book, *sale);
+    if (lots.size() <= query.limit) return left_auctions(&house, reader_of(lots));
+    return left_auctions(&house, next_lots(lots));
+}
+
+// Decodes the lots, and keeps those that are in one of the page's runs.
+std::map<Place, Auction> lots_in_runs(const std::vector<LeftAuction>& found,
+                                      const SettlementQuery& query,
+                                      const std::vector<Place>& runs) {
+    std::map<Place, Auction> lots;
     for (const LeftAuction& left : found) {
         if (!left.is_auction()) continue;
         Auction auction = read_auction(left.state);
@@ -372,57 +391,51 @@ void answer_with_lots(AuctionHouse& house, const SettlementQuery& query, const P
             return place && *place > run && (!query.bidder || place->has_same_bidder(run));
         };
         if (!place || std::none_of(runs.begin(), runs.end(), is_in)) continue;
-        if (!query.is_public) sale_ids.insert(auction.sale_id());
-        lots.insert(auction.id);
-        archived->emplace(*place, std::move(auction));
+        lots.emplace(*place, std::move(auction));
     }
-    const auto has_bought = [lots](const PartyId&, const Party& party) {
+    return lots;
+}
+
+// The ledgers that the page needs for these lots. Nothing if the archive cannot be read now.
+Task<std::optional<SalesWithLedgers>> ledgers_of_lots(AuctionHouse& house,
+                                                      const SettlementQuery& query,
+                                                      const std::map<Place, Auction>& lots) {
+    std::set<SaleId> sale_ids;
+    std::set<AuctionId> ids;
+    for (const auto& [place, lot] : lots) {
+        if (!query.is_public) sale_ids.insert(lot.sale_id());
+        ids.insert(lot.id);
+    }
+    const auto has_bought = [ids](const PartyId&, const Party& party) {
         return std::any_of(party.bought.begin(), party.bought.end(),
-                           [&lots](AuctionId id) { return lots.contains(id); });
+                           [&ids](AuctionId id) { return ids.contains(id); });
     };
-    house.ledgers().read(sale_ids, has_bought, [=, &house](const SalesWithLedgers* sales) {
-        if (sales == nullptr) return respond(archive_unavailable());
-        std::erase_if(*archived, [&house](const auto& lot) {
-            return house.live().book().find(lot.second.id) != nullptr;  // recalled meanwhile
+    return task_from<std::optional<SalesWithLedgers>>([&](auto done) {
+        house.ledgers().read(sale_ids, has_bought, [done](const SalesWithLedgers* sales) {
+            sales == nullptr ? done(std::nullopt) : done(*sales);
         });
-        respond(JSONResponse::rendered(200, settlement_page(house.live(), *sales, query, start,
-                                                            house.clock().now_us(), *archived)));
     });
 }
 
 }  // namespace
 
+Task<Response> settlement_response(AuctionHouse* house, SettlementQuery query) {
+    const Auction* const last = co_await last_listed(house, query.after);
+    const Place start = start_of(query, last);
+    const std::vector<LeftAuction> found = co_await won_in_archive(*house, query, start);
+    auto archived = lots_in_runs(found, query, runs_of(query, start, house->live().book()));
+    const auto sales = co_await ledgers_of_lots(*house, query, archived);
+    if (!sales) throw HTTPError(archive_unavailable());
+    std::erase_if(archived, [house](const auto& lot) {
+        return house->live().book().find(lot.second.id) != nullptr;  // recalled meanwhile
+    });
+    co_return JSONResponse::rendered(200, settlement_page(house->live(), *sales, query, start,
+                                                          house->clock().now_us(), archived));
+}
+
 void answer_with_settlement(AuctionHouse& house, const SettlementQuery& query,
                             const Responder& respond) {
-    const auto read = [&house, query, respond](const Auction* last) {
-        const Place start = start_of(query, last);
-        const auto answer = [&house, query, start, respond](const auto& found) {
-            if (!found) return respond(archive_unavailable());
-            answer_with_lots(house, query, start, *found, respond);
-        };
-        const AuctionBook& book = house.live().book();
-        // `among` is nothing, or the ids of a sale's lots.
-        const auto next_lots = [&](const auto&... among) {
-            return [runs = runs_of(query, start, book), most = query.limit + 1,
-                    among...](Archive& archive) {
-                std::vector<LeftAuction> all;
-                for (const Place& run : runs) {
-                    for (auto& lot : archive.won_after(run, most, among...))
-                        all.push_back(std::move(lot));
-                }
-                return all;
-            };
-        };
-        const Sale* const sale = book.sales().find(query.sale_id.value_or(0));
-        if (query.sale_id && sale == nullptr)
-            return respond(JSONResponse::error(404, no_sale_message));
-        if (!book.some_have_left()) return answer(std::optional(std::vector<LeftAuction>()));
-        if (sale == nullptr) return house.read_archive(next_lots(), answer);
-        const auto lots = archived_lots(book, *sale);
-        if (lots.size() <= query.limit) return house.read_archive(reader_of(lots), answer);
-        house.read_archive(next_lots(lots), answer);
-    };
-    when_found(house, query.after, respond, read);
+    respond_with(settlement_response(&house, query), respond);
 }
 
 }  // namespace gavel::auction

@@ -38,11 +38,9 @@ Percent read_percent(const Field& field) {
 }
 
 Tiers read_tiers(const Field& field) {
-    if (!field.value.is_array() || field.value.size() > limits::max_fee_tiers) {
-        throw field.refusal(field.name + " must be a list of at most " +
-                            std::to_string(limits::max_fee_tiers) +
-                            " tiers, each {below, percent}");
-    }
+    field.list(0, limits::max_fee_tiers,
+               field.name + " must be a list of at most " + std::to_string(limits::max_fee_tiers) +
+                   " tiers, each {below, percent}");
     Tiers tiers;
     for (std::size_t i = 0; i < field.value.size(); ++i) {
         const Fields tier(field.entry(i, "a tier of " + field.name));
@@ -103,13 +101,12 @@ void append_units(std::string& out, Units units, const Currency& currency) {
 }
 
 void append_tiers(std::string& out, const Tiers& tiers, const Currency& currency) {
-    out += '[';
+    JSONList list(out);
     for (const Tier& tier : tiers) {
-        JSONObject members(out);
+        JSONObject members = list.object();
         if (tier.below_units != 0) append_units(members.begin("below"), tier.below_units, currency);
         append_percent(members.begin("percent"), tier.percent);
     }
-    out += ']';
 }
 
 void append_fees(std::string& out, const Fees& fees, const Currency& currency, bool is_for_staff) {

@@ -35,10 +35,8 @@ Sponsor read_sponsor(const Field& field) {
 }  // namespace
 
 std::vector<Sponsor> read_sponsors(const Field& field) {
-    if (!field.value.is_array() || field.value.size() > limits::max_sponsors) {
-        throw field.refusal("sponsors must be a list of at most " +
-                            std::to_string(limits::max_sponsors));
-    }
+    field.list(0, limits::max_sponsors,
+               "sponsors must be a list of at most " + std::to_string(limits::max_sponsors));
     std::vector<Sponsor> sponsors;
     for (std::size_t i = 0; i < field.value.size(); ++i) {
         sponsors.push_back(read_sponsor(field.entry(i, "sponsor " + std::to_string(i + 1))));
@@ -61,22 +59,17 @@ ScreenChoice read_screen(const nlohmann::json& object) {
 
 void append_image(JSONMembers& members, const char* name, const std::optional<Digest>& image) {
     if (image) return members.hex(name, bytes_of(*image));
-    members.begin(name) += "null";
+    members.null(name);
 }
 
 void append_sponsors(std::string& out, const std::vector<Sponsor>& sponsors) {
-    out += '[';
+    JSONList list(out);
     for (const Sponsor& sponsor : sponsors) {
-        JSONObject members(out);
+        JSONObject members = list.object();
         members.text("name", sponsor.name);
         append_image(members, "logo", sponsor.logo);
-        if (sponsor.url.empty()) {
-            members.begin("url") += "null";
-        } else {
-            members.text("url", sponsor.url);
-        }
+        members.text_or_null("url", sponsor.url);
     }
-    out += ']';
 }
 
 void append_screen(std::string& out, const SaleDetails& details) {

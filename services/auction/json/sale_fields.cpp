@@ -61,10 +61,9 @@ SeatQuestion read_seat_question(const Field& field) {
     if (question.text.empty()) throw fields.refusal("text", "text of seat_question is required");
     const auto choices = fields.find("choices");
     if (!choices) return question;
-    if (!choices->value.is_array() || choices->value.size() > limits::max_seat_choices) {
-        throw choices->refusal(choices->name + " must be a list of at most " +
-                               std::to_string(limits::max_seat_choices) + " texts");
-    }
+    choices->list(0, limits::max_seat_choices,
+                  choices->name + " must be a list of at most " +
+                      std::to_string(limits::max_seat_choices) + " texts");
     for (std::size_t i = 0; i < choices->value.size(); ++i) {
         const Field entry = choices->entry(i, "a choice of seat_question");
         std::string choice = read_line(entry, limits::max_seat_choice_bytes);
@@ -150,17 +149,13 @@ class SaleWriter : public JSONObject {
     SaleWriter(std::string& out, const Sale& of_sale, const SaleView& in_view)
         : JSONObject(out), sale(of_sale), view(in_view) {}
 
-    void text_or_null(const char* name, const std::string& value) {
-        if (!value.empty()) return text(name, value);
-        begin(name) += "null";
-    }
     void time_or_null(const char* name, std::int64_t unix_us) {
         if (unix_us != 0) return time(name, unix_us);
-        begin(name) += "null";
+        null(name);
     }
     void units_or_null(const char* name, std::int64_t units) {
         if (units != 0) return append_units(begin(name), units, sale.details.currency);
-        begin(name) += "null";
+        null(name);
     }
     void money_if_set(const char* name, std::int64_t units) {
         if (units != 0) money(name, {units});
@@ -264,12 +259,8 @@ void write_screen(SaleWriter& out, const char* name) {
 }
 
 void write_lot_ids(SaleWriter& out, const char* name) {
-    std::string& list = out.begin(name) += '[';
-    for (const Sale::Lot& lot : out.sale.lots) {
-        list += list.back() == '[' ? "\"" : ",\"";
-        list += std::to_string(lot.id) + '"';
-    }
-    list += ']';
+    JSONList ids = out.list(name);
+    for (const Sale::Lot& lot : out.sale.lots) ids.text(std::to_string(lot.id));
 }
 
 // ---- Kinds of rows -----------------------------------------------------------------------------

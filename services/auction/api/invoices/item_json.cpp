@@ -40,10 +40,9 @@ std::string read_item_description(const Field& field) {
 }
 
 std::vector<std::int64_t> read_levels(const Field& field) {
-    if (!field.value.is_array() || field.value.size() > limits::max_item_levels) {
-        throw field.refusal("levels must be a list of at most " +
-                            std::to_string(limits::max_item_levels) + " amounts");
-    }
+    field.list(
+        0, limits::max_item_levels,
+        "levels must be a list of at most " + std::to_string(limits::max_item_levels) + " amounts");
     std::vector<std::int64_t> levels;
     for (std::size_t i = 0; i < field.value.size(); ++i) {
         levels.push_back(field.entry(i, "levels").money().units);
@@ -52,9 +51,8 @@ std::vector<std::int64_t> read_levels(const Field& field) {
 }
 
 std::vector<std::string> read_level_texts(const Field& field) {
-    if (!field.value.is_array() || field.value.size() > limits::max_item_levels) {
-        throw field.refusal("level_texts must be a list with one text for each level");
-    }
+    field.list(0, limits::max_item_levels,
+               "level_texts must be a list with one text for each level");
     std::vector<std::string> texts;
     for (std::size_t i = 0; i < field.value.size(); ++i) {
         texts.push_back(
@@ -74,14 +72,12 @@ OrderLine read_order_line(const Field& entry) {
 }
 
 // The entries of a list that must not be empty.
-std::vector<Field> entries_up_to(const Field& list, std::size_t most) {
-    if (!list.value.is_array() || list.value.empty() || list.value.size() > most) {
-        throw list.refusal(list.name + " must be a list with 1 to " + std::to_string(most) +
-                           " entries");
-    }
+std::vector<Field> entries_up_to(const Field& field, std::size_t most) {
+    field.list(1, most,
+               field.name + " must be a list with 1 to " + std::to_string(most) + " entries");
     std::vector<Field> entries;
-    for (std::size_t i = 0; i < list.value.size(); ++i) {
-        entries.push_back(list.entry(i, "an entry of " + list.name));
+    for (std::size_t i = 0; i < field.value.size(); ++i) {
+        entries.push_back(field.entry(i, "an entry of " + field.name));
     }
     return entries;
 }
@@ -95,12 +91,8 @@ class ItemWriter : public SaleObject {
         : SaleObject(out, sale), currency_(sale.details.currency) {}
 
     void amounts(std::string_view name, const std::vector<std::int64_t>& all) {
-        begin(name) += '[';
-        for (const std::int64_t amount : all) {
-            if (out_.back() != '[') out_ += ',';
-            append_units(out_, amount, currency_);
-        }
-        out_ += ']';
+        JSONList entries = list(name);
+        for (const std::int64_t amount : all) append_units(entries.next(), amount, currency_);
     }
     void units_with_tax(std::string_view name, std::int64_t net, Percent tax) {
         units(name, net + tax_on(net, tax, currency_.smallest_units()));
@@ -296,19 +288,15 @@ void append_item(std::string& out, const Sale& sale, ItemId id, const AccountTab
     for (const ItemField& row : all_item_fields) row.write(members, row.name, item);
     members.number("count", item.count);
     members.units("total", item.total);
-    members.begin("givers") += '[';
+    JSONList givers = members.list("givers");
     for (auto giver = item.givers.rbegin(); giver != item.givers.rend(); ++giver) {
-        if (!may_name_giver(sale, giver->first, giver->second, accounts)) continue;
-        if (out.back() != '[') out += ',';
-        append_json_string(out, giver->second);
+        if (may_name_giver(sale, giver->first, giver->second, accounts)) givers.text(giver->second);
     }
-    out += ']';
 }
 
 void append_items(std::string& out, const Sale& sale, const AccountTable* accounts) {
-    out += '[';
-    for (const auto& [id, item] : sale.items) append_item(out, sale, id, accounts);
-    out += ']';
+    JSONList items(out);
+    for (const auto& [id, item] : sale.items) append_item(items.next(), sale, id, accounts);
 }
 
 void append_order(std::string& out, const Sale& sale, OrderId id) {
