@@ -46,7 +46,7 @@ gavel_library(gavel_accounts LIGHT FOLDER accounts accounts/sign_in accounts/del
   LINKS gavel_contract gavel_mail gavel_web gavel_zones)
 gavel_library(gavel_bidding NORMAL FOLDER bidding LINKS gavel_contract)
 gavel_library(gavel_history NORMAL FOLDER history LINKS gavel_contract)
-# Each service of runner/service_table.cpp defines its library, gavel_FOLDER, in its own folder.
+# A listed service (settings/service_table.h) defines its library, gavel_FOLDER, in its own folder.
 file(GLOB listed_services CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */CMakeLists.txt)
 list(TRANSFORM listed_services REPLACE /CMakeLists.txt "")
 foreach(folder ${listed_services})

@@ -101,6 +101,7 @@ MACHINE_HOMES = (
     "common/http/static_files",
     # The command line.
     "services/runner/main.cpp", "services/settings/settings.cpp", "services/backup/stored_log.cpp",
+    "services/settings/environment.cpp",
     # Signals, limits and the service manager.
     "services/runner/machine.cpp",
     # Checks the network for `gavel publish`.

@@ -64,6 +64,7 @@
 #include "services/runner/serve.h"
 #include "services/settings/house/saved_setup.h"
 #include "services/settings/settings.h"
+#include "services/settings/settings_help.h"
 #include "services/setup/addresses.h"
 
 namespace gavel {

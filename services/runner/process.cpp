@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <stdexcept>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -11,14 +10,10 @@
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
 #include "common/logging/logging.h"
-#include "services/backup/release_0_1/log.h"
-#include "services/compatibility/bidder_tokens.h"
-#include "services/compatibility/release_0_1/raft_messages.h"
 #include "services/contract/mail_texts.h"
 #include "services/gateway/route_table.h"
 #include "services/runner/machine.h"
 #include "services/settings/house/house_settings.h"
-#include "services/settings/house/saved_setup.h"
 #include "services/setup/setup_agent.h"
 #include "services/setup/setup_service.h"
 
@@ -36,18 +31,6 @@ void make_data_dir(Host& host, const std::string& path) {
         throw std::runtime_error("cannot write to the data folder " + path + " (" + error.what() +
                                  "); give this user access to it, or set DATA_DIR to another one");
     }
-}
-
-void report_nothing(MetricsPage&) {}
-
-// The metrics of a service and of its databases.
-template <class Part>
-std::function<void(MetricsPage&)> report_of(Part& service,
-                                            std::vector<std::string> databases = {}) {
-    return [&service, databases = std::move(databases)](MetricsPage& page) {
-        service.append_to(page);
-        for (const auto& path : databases) append_database_metrics(page, path);
-    };
 }
 
 RequestGuard::Options for_clients(RequestGuard::Options options) {
@@ -121,10 +104,9 @@ Process::Process(Host& host, const Settings& settings, std::function<void(int)> 
       service_guard_(for_services(settings.guard)) {
     mail_texts();  // refuses a faulty translation now, instead of with the first mail
     begin_request_ids(host.random());
-    const bool has_data = settings_.runs(Service::auction) || settings_.runs(Service::history) ||
-                          settings_.runs(Service::listed) || settings_.runs(Service::accounts) ||
-                          settings_.runs(Service::backup) ||
-                          settings_.service == Service::raft_node;
+    const Service service = settings_.service;
+    const bool has_data = service != Service::bidding && service != Service::gateway &&
+                          service != Service::frontend && service != Service::two_phase_coordinator;
     if (has_data) make_data_dir(host_, settings_.data_dir);
     const bool faces_clients =
         settings_.runs(Service::gateway) || settings_.runs(Service::frontend);
@@ -132,19 +114,7 @@ Process::Process(Host& host, const Settings& settings, std::function<void(int)> 
         limiter_ = std::make_unique<RateLimiter>(*settings_.rate_limits);
     }
     try {
-        if (settings_.runs(Service::auction)) make_auction_service();
-        if (settings_.runs(Service::history)) make_history_service();
-        if (settings_.runs(Service::accounts)) make_accounts_service();
-        for (const ListedService& listed : listed_services()) make_listed_service(listed);
-        if (settings_.runs(Service::bidding)) make_bidding_service();
-        if (settings_.service == Service::raft_node) make_auction_node();
-        if (setup_parts_ && needs_election()) {
-            leader_wait_ = std::make_unique<LeaderWait>(loop_, auctions_client());
-        }
-        if (setup_parts_) follow_house_settings();
-        if (settings_.runs(Service::gateway)) make_gateway();
-        if (settings_.runs(Service::frontend)) make_frontend();
-        if (settings_.service == Service::two_phase_coordinator) make_coordinator();
+        make_services();
     } catch (...) {
         Responder::expect_drops();  // the services that have started are destroyed now
         throw;
@@ -159,208 +129,9 @@ Process::~Process() {
     Responder::expect_drops();
 }
 
-void Process::make_auction_service() {
-    if (!settings_.raft.log_path.empty()) {
-        make_auction_node();
-        return;
-    }
-    auctions_in_memory_ =
-        std::make_unique<auction::AuctionService>(host_, settings_.access, settings_.stripe);
-    auctions_in_memory_->set_name_check(
-        compatibility::bidder_token_check(settings_.bidder_token_key, host_));
-    auto& handler = auctions_in_memory_->handler();
-    two_phase::guard_participant_routes(handler);
-    listen_to_services(handler, settings_.auction_port, report_of(*auctions_in_memory_));
-}
-
-void Process::make_auction_node() {
-    AuctionNode::Options options;
-    options.node = settings_.raft;
-    if (!settings_.auction_database.empty() && settings_.service != Service::raft_node) {
-        options.database = settings_.connect_database(settings_.auction_database);
-    } else {
-        release_0_1::refuse_running(settings_.raft.log_path);
-        release_0_1::upgrade_log(settings_.raft.log_path, settings_.raft.peers);
-    }
-    options.on_fatal = [this](const std::string& why) { end_at_once(why); };
-    options.on_removed = [this](const std::string& why) {
-        service_logger("gavel")->warn("{}", why);
-        shut_down();
-    };
-    options.check_record = settings_.check_record;
-    if (setup_parts_ && settings_.has_all_data()) {
-        // The file has whole seconds.
-        const std::int64_t until_s = SavedSetup::read(settings_.data_dir).outage_until_s;
-        if (until_s != 0) options.earlier_outage_end_us = (until_s + 1) * 1'000'000;
-    }
-    options.stripe = settings_.stripe;
-    options.access = settings_.access;
-    options.ignores_other_clusters = settings_.is_new_house;
-    options.images_path = settings_.data_dir + "/images.db";
-    options.people_path = settings_.data_dir + "/people.db";
-    options.max_image_bytes = settings_.max_image_bytes;
-    options.name_check = compatibility::bidder_token_check(settings_.bidder_token_key, host_);
-    options.on_setup = [this] {
-        if (house_settings_) house_settings_->read_node();
-    };
-    options.on_open = [this] { find_older_transactions(); };
-    auction_node_ = std::make_unique<AuctionNode>(host_, options);
-    if (!options.database) {
-        release_0_1::refuse_raft_messages(auction_node_->router(), loop_);
-        named_members_ =
-            std::make_unique<compatibility::NamedMembers>(host_, *auction_node_, settings_.raft);
-    }
-    listen_to_services(
-        *auction_node_, settings_.raft.port,
-        report_of(*auction_node_, {settings_.raft.log_path, settings_.raft.log_path + ".events",
-                                   options.images_path, options.people_path}));
-    if (!named_members_ || !settings_.waits_to_be_added) return auction_node_->start();
-    named_members_->start_when_added([this] { auction_node_->start(); });
-}
-
-void Process::find_older_transactions() {
-    older_transactions_ =
-        std::make_unique<release_0_1::Transactions>(release_0_1::Transactions::Parts{
-            .host = host_,
-            .routes = auction_node_->router(),
-            .house = *auction_node_->house(),
-            .data_dir = settings_.data_dir,
-            .cluster_log_path =
-                settings_.service == Service::raft_node ? settings_.raft.log_path : "",
-            .connect_coordinators = [this] { return coordinator_client(); }});
-}
-
 const JSONRequestHandler* Process::auction_handler() const {
     if (auctions_in_memory_) return &auctions_in_memory_->handler();
     return auction_node_.get();
-}
-
-const JSONRequestHandler& Process::with_two_phase_routes(const JSONRequestHandler& service) {
-    participants_.push_back(std::make_unique<two_phase::ParticipantHandler>(service));
-    return *participants_.back();
-}
-
-std::string Process::view_path(const std::string& name) const {
-    return auctions_in_memory_ ? ":memory:" : settings_.data_dir + "/" + name;
-}
-
-void Process::make_history_service() {
-    release_0_1::refuse_running(view_path("history.db"));
-    auto& auctions = auctions_client();
-    history_ = std::make_unique<history::HistoryService>(
-        host_, auctions,
-        history::HistoryOptions{view_path("history.db"),
-                                [this](const std::string& why) { end_at_once(why); }});
-    listen_to_services(with_two_phase_routes(*history_), settings_.history_port,
-                       report_of(*history_, {view_path("history.db")}));
-    history_->start();
-}
-
-void Process::make_listed_service(const ListedService& listed) {
-    const Settings::Place& place = settings_.listed.at(listed.name);
-    if (!place.runs_here) return;
-    const std::string path = listed.database == nullptr ? "" : view_path(listed.database);
-    const MadeService& made = listed_[listed.name] = listed.make(
-        {host_, settings_, auctions_client(), client_for(accounts_.get(), settings_.accounts_url),
-         path, std::bind_front(&Process::end_at_once, this), auction_node_.get(), accounts_.get()});
-    for (const Router::Route* const route : made.handler->router().routes()) {
-        const bool needs_node = route->policy.node != AnsweredBy::receiver;
-        if (auction_node_ && needs_node) auction_node_->serve(*route);
-    }
-    const Report report = [&made, path](MetricsPage& page) {
-        made.append_metrics(page);
-        append_database_metrics(page, path);
-    };
-    if (listed.always_listens || settings_.service != Service::all) {
-        listen_to_services(with_two_phase_routes(*made.handler), place.port, report);
-    } else {
-        reports_without_port_.push_back(report);
-    }
-    made.start();
-}
-
-void Process::make_accounts_service() {
-    accounts::AccountsService::Options options{
-        .path = view_path("accounts.db"),
-        .on_fatal = [this](const std::string& why) { end_at_once(why); },
-        .public_url = settings_.public_url,
-        .send_mail = settings_.send_mail,
-        .provider = settings_.provider,
-        .secrets = {settings_.secrets.cluster, settings_.secrets.other_cluster},
-        .allow_private_endpoints = settings_.webhook_allow_private,
-        .push_contact = settings_.push_contact};
-    if (!options.send_mail) {
-        std::tie(options.send_mail, options.mail_refresh_token) = connect_mail(settings_);
-    }
-    if (setup_parts_) {
-        options.await_settings = [this](const auto& then) { house_settings_->when_known(then); };
-    }
-    if (settings_.accounts_were_elsewhere && settings_.service == Service::all) {
-        options.first_machine = &client_for(nullptr, settings_.accounts_url);
-    }
-    if (auction_node_) options.other_machines = [this] { return auction_node_->other_machines(); };
-    accounts_ =
-        std::make_unique<accounts::AccountsService>(host_, auctions_client(), std::move(options));
-    if (auction_node_) auction_node_->serve(accounts_->route_for_machines());
-    listen_to_services(*accounts_, settings_.accounts_port,
-                       report_of(*accounts_, {view_path("accounts.db")}));
-    accounts_->start();
-}
-
-void Process::make_bidding_service() {
-    auto& auctions = auctions_client();
-    bidding_ = std::make_unique<bidding::BiddingService>(loop_, auctions, settings_.access);
-    listen_to_services(with_two_phase_routes(*bidding_), settings_.bidding_port,
-                       report_of(*bidding_));
-    bidding_->start();
-}
-
-void Process::make_gateway() {
-    ServiceClient* const coordinator = coordinator_client();
-    const gateway::PeerEncryption encryption{settings_.tls_mode == TLSMode::require,
-                                             [this] { return plain_peers(); }};
-    gateway_ = std::make_unique<gateway::GatewayService>(
-        host_,
-        gateway::GatewayService::Clients{
-            auctions_client(), batching_client_for(bidding_.get(), settings_.bidding_url),
-            client_for(history_.get(), settings_.history_url), listed_clients(), coordinator,
-            &client_for(accounts_.get(), settings_.accounts_url), settings_.access,
-            settings_.public_url, settings_.secrets_dir, settings_.start_lines(),
-            settings_.public_peers(), make_setup_service(), encryption, watched_parts(),
-            settings_.secrets.cluster, bidding_ != nullptr ? bidding_->bypass() : nullptr},
-        auction_nodes(),
-        [this] { return auction_node_ ? !auction_node_->is_alone() : auctions_are_a_cluster(); },
-        settings_.max_subscribers);
-    listen_to_clients(*gateway_, settings_.gateway_port, report_of(*gateway_));
-    if (settings_.go_gateway_port) {
-        listen_to_clients(gateway_->go_handler(), *settings_.go_gateway_port, report_nothing);
-    }
-    log_access();
-    gateway_->start();
-    if (setup_parts_) gateway_->watch_health();
-}
-
-void Process::make_frontend() {
-    auto& gateway = client_for(gateway_.get(), settings_.gateway_url);
-    frontend_ = std::make_unique<frontend::FrontendHandler>(
-        gateway, settings_.static_dir, settings_.public_url, &loop_,
-        [this] { return host_.wall_clock_us(); });
-    listen_to_clients(*frontend_, settings_.frontend_port, report_nothing);
-}
-
-void Process::make_coordinator() {
-    const auto& settings = settings_.coordinator;
-    std::vector<two_phase::CoordinatorService::Participant> participants;
-    for (const auto& [name, urls] : settings.participants) {
-        participants.push_back({name, urls.size() == 1 ? batching_client_for(nullptr, urls.front())
-                                                       : cluster_client(name, urls)});
-    }
-    coordinator_ = std::make_unique<two_phase::CoordinatorService>(
-        loop_, two_phase::CoordinatorService::Options{settings.name, settings.vote_time_ms},
-        participants);
-    release_0_1::add_records_route(coordinator_->router(), settings_.data_dir);
-    listen_to_services(*coordinator_, settings.port, report_of(*coordinator_));
-    coordinator_->start();
 }
 
 std::unique_ptr<ServiceClient> Process::connect(const ServiceURL& url) {
@@ -384,17 +155,19 @@ ServiceClient* Process::coordinator_client() {
 
 std::vector<gateway::GatewayStatus::Service> Process::listed_clients() {
     std::vector<gateway::GatewayStatus::Service> services;
-    for (const ListedService& listed : listed_services()) {
-        const Settings::Place& place = settings_.listed.at(listed.name);
-        const auto* const local = place.runs_here ? listed_.at(listed.name).handler.get() : nullptr;
+    for (const ServiceRow& row : service_table) {
+        if (!row.is_listed) continue;
+        const auto* const local =
+            settings_.runs(row.service) ? listed_.at(row.service).get() : nullptr;
         ServiceClient& client = local != nullptr && auction_node_
                                     ? *clients_.emplace_back(std::make_unique<LocalService>(
                                           loop_, *local, *auction_node_))
-                                    : client_for(local, place.url);
-        services.push_back(
-            {.name = listed.name + std::string(" service"),
-             .client = client,
-             .is_configured = place.runs_here || !is_unset(listed.setting("URL").c_str())});
+                                    : client_for(local, settings_.listed.at(row.service).url);
+        std::string name = row.name;
+        std::ranges::replace(name, '_', ' ');
+        services.push_back({.name = name,
+                            .client = client,
+                            .is_configured = local != nullptr || !is_unset(row.url_setting)});
     }
     return services;
 }
@@ -459,8 +232,8 @@ gateway::GatewayService::Watched Process::watched_parts() {
     for (const auto& url : settings_.coordinator_urls) {
         coordinators.push_back({url.authority(), &client_for(nullptr, url)});
     }
-    return {std::move(coordinators),
-            !accounts_ && is_unset("ACCOUNTS_SERVICE_URL") && settings_.access == AccessMode::open};
+    const bool knows_accounts = accounts_ || !is_unset(row_of(Service::accounts).url_setting);
+    return {std::move(coordinators), !knows_accounts && settings_.access == AccessMode::open};
 }
 
 std::vector<std::string> Process::plain_peers() const {
@@ -533,22 +306,6 @@ void Process::listen(const JSONRequestHandler& handler, std::uint16_t port, Midd
     servers_.push_back(host_.listen({address, port, max_connections, middlewares_.back().get()},
                                     *metrics_handlers_.back()));
     service_logger(handler.service())->info("listening on {}:{}", address, port);
-}
-
-void Process::log_access() const {
-    const auto logger = service_logger("gavel");
-    if (settings_.access == AccessMode::accounts) {
-        logger->info("accounts: everybody can read; only people with an account can bid");
-    } else if (settings_.guard.open_to_all) {
-        logger->warn(
-            "ACCESS=open: everybody who reaches this server can bid under any name; "
-            "ACCESS=accounts "
-            "lets only people with an account bid");
-    } else {
-        logger->info(
-            "open: anybody on this machine or a private network can bid under any name, and so can "
-            "all visitors of a reverse proxy here that sends no X-Forwarded-For");
-    }
 }
 
 void Process::append_to(MetricsPage& page) const {

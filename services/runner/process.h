@@ -27,7 +27,6 @@
 #include "services/node/auction_node.h"
 #include "services/runner/leader_wait.h"
 #include "services/runner/metrics_handler.h"
-#include "services/runner/service_table.h"
 #include "services/settings/settings.h"
 
 namespace gavel {
@@ -70,22 +69,6 @@ class Process {
     const std::optional<std::string>& failure() const { return failure_; }
 
   private:
-    void make_auction_service();
-    void make_auction_node();
-    void find_older_transactions();
-    void make_bidding_service();
-    void make_history_service();
-    void make_listed_service(const ListedService& listed);
-    void make_accounts_service();
-    void make_gateway();
-    void make_frontend();
-    void make_coordinator();
-    // Logs who may do what.
-    void log_access() const;
-    // Adds the routes of a participant of two-phase commit.
-    const JSONRequestHandler& with_two_phase_routes(const JSONRequestHandler& service);
-    // The path of the database of a view.
-    std::string view_path(const std::string& name) const;
     // A client for a service in another process.
     std::unique_ptr<ServiceClient> connect(const ServiceURL& url);
     ServiceClient& client_for(const JSONRequestHandler* local, const ServiceURL& url);
@@ -121,6 +104,30 @@ class Process {
                     const std::function<void()>& then);
     void end_at_once(const std::string& why);
 
+    // process_services.cpp
+    void make_services();
+    void make_auction_service();
+    void make_auction_node();
+    void find_older_transactions();
+    void make_bidding_service();
+    void make_history_service();
+    void make_accounts_service();
+    void make_notifier_service();
+    // For a JSONRequestHandler that has start() and append_to(MetricsPage&). The metrics include
+    // the sizes of `databases`.
+    template <class Handler>
+    void start_listed(Service service, std::shared_ptr<Handler> handler,
+                      std::vector<std::string> databases = {});
+    void make_gateway();
+    void make_frontend();
+    void make_coordinator();
+    // Logs who may do what.
+    void log_access() const;
+    // Adds the routes of a participant of two-phase commit.
+    const JSONRequestHandler& with_two_phase_routes(const JSONRequestHandler& service);
+    // The path of the database of a view.
+    std::string view_path(const std::string& name) const;
+
     // process_setup.cpp
     void follow_house_settings();
     void apply_settings(SetupPart changed, const Settings& now);
@@ -147,7 +154,7 @@ class Process {
     std::unique_ptr<release_0_1::Transactions> older_transactions_;  // of auction_node_
     std::unique_ptr<history::HistoryService> history_;
     std::unique_ptr<accounts::AccountsService> accounts_;
-    std::map<std::string, MadeService> listed_;  // by ListedService::name
+    std::map<Service, std::shared_ptr<JSONRequestHandler>> listed_;  // see ServiceRow::is_listed
     std::vector<Report> reports_without_port_;
     std::unique_ptr<bidding::BiddingService> bidding_;
     std::unique_ptr<LeaderWait> leader_wait_;        // null without setup_parts_ or an election

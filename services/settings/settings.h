@@ -5,7 +5,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -24,66 +23,13 @@
 #include "services/backup/off_site/off_site_settings.h"
 #include "services/contract/account.h"
 #include "services/contract/limits.h"
-#include "services/settings/house/page_settings.h"
+#include "services/settings/environment.h"
+#include "services/settings/service_table.h"
 
 namespace gavel {
 namespace auction {
 struct Command;
 }
-
-// Thrown for a setting that cannot be used. Names the variable and its value, and says what is
-// allowed.
-class ConfigError : public std::runtime_error {
-  public:
-    using std::runtime_error::runtime_error;
-};
-
-// Describes all settings, for `gavel --help`. A file of settings can have those that it names.
-const std::string& settings_help();
-
-// Environment variables. An empty variable counts as unset, and an unset one has its fallback. All
-// functions throw ConfigError.
-class Environment {
-  public:
-    using Lookup = std::function<const char*(const char* name)>;
-
-    enum class Source : std::uint8_t { environment, file, page, none };
-
-    // The environment of the process. Variables that it does not have come from SETTINGS_FILE, and
-    // else from the page Setup (house/README.md).
-    Environment();
-    explicit Environment(Lookup lookup) : lookup_(std::move(lookup)) {}
-
-    const SettingValues& page_values() const { return page_values_; }
-    Environment with_page_values(SettingValues values) const;
-    // At the start, the page's values consist of these two: the copy of the house's values, and
-    // those in this machine's setup.json, which take precedence.
-    const SettingValues& house_values() const { return house_values_; }
-    const SettingValues& own_values() const { return own_values_; }
-    Environment with_own_values(const SettingValues& values) const;
-    Source source_of(const char* name) const;
-    std::string data_dir() const { return text("DATA_DIR", "data"); }
-    std::string secrets_dir() const { return text("SECRETS_DIR", data_dir()); }
-    // The path of SETTINGS_FILE.
-    static std::string settings_file();
-
-    std::optional<std::string> find(const char* name) const;
-    std::string text(const char* name, const std::string& fallback) const;
-    std::int64_t number(const char* name, std::int64_t fallback, std::int64_t min,
-                        std::int64_t max) const;
-    std::uint16_t port(const char* name, std::uint16_t fallback) const;
-    // "1" or "0"; false when it is unset.
-    bool flag(const char* name) const;
-    // "" or at least 16 characters.
-    std::string secret(const char* name) const;
-
-  private:
-    Lookup lookup_;
-    bool has_file_ = false;  // lookup_ reads the process's environment, and then the file
-    SettingValues page_values_;
-    SettingValues house_values_;
-    SettingValues own_values_;
-};
 
 // The settings of a coordinator of two-phase commit.
 struct CoordinatorSettings {
@@ -92,34 +38,17 @@ struct CoordinatorSettings {
         std::vector<ServiceURL> urls;  // one, or the nodes of a cluster
     };
 
-    std::string name = "coordinator";
-    std::uint16_t port = 9100;
+    std::string name;
+    std::uint16_t port = 0;
     std::vector<Participant> participants;  // first the auction service, which has the decisions
-    std::int64_t vote_time_ms = 2'000;
-
-    // Throws ConfigError.
-    static CoordinatorSettings read(const Environment& environment);
-};
-
-enum class Service : std::uint8_t {
-    all,
-    auction,
-    bidding,
-    history,
-    listed,  // one of service_table.h
-    accounts,
-    backup,
-    gateway,
-    frontend,
-    raft_node,
-    two_phase_coordinator
+    std::int64_t vote_time_ms = 0;
 };
 
 // LOG_LEVEL and LOG_FORMAT. They are read before the other settings, whose errors are logged.
 // Throws ConfigError.
 LogSettings read_log_settings(const Environment& environment);
 
-// The other settings of a process.
+// The other settings of a process. Their names, defaults and readers are in setting_table.cpp.
 struct Settings {  // NOLINT(clang-analyzer-optin.performance.Padding): ordered by topic
     Service service = Service::all;
     AccessMode access = AccessMode::open;
@@ -134,17 +63,17 @@ struct Settings {  // NOLINT(clang-analyzer-optin.performance.Padding): ordered 
     std::function<void(const auction::Command&, std::string_view record)> check_record;
     std::string static_dir;  // "": the dashboard's files are in the executable
 
-    std::uint16_t auction_port = 8001;
-    std::uint16_t bidding_port = 8002;
-    std::uint16_t history_port = 8003;
-    std::uint16_t accounts_port = 8005;
-    std::uint16_t backup_port = 8006;
-    std::uint16_t gateway_port = 8000;
-    std::uint16_t frontend_port = 8080;
+    std::uint16_t auction_port = 0;
+    std::uint16_t bidding_port = 0;
+    std::uint16_t history_port = 0;
+    std::uint16_t accounts_port = 0;
+    std::uint16_t backup_port = 0;
+    std::uint16_t gateway_port = 0;
+    std::uint16_t frontend_port = 0;
     std::optional<std::uint16_t> go_gateway_port;
     // Release 0.2 ran no accounts service with these settings, and used the one at accounts_url.
     bool accounts_were_elsewhere = false;
-    std::size_t max_subscribers = limits::max_subscribers;
+    std::size_t max_subscribers = 0;
     std::uint64_t max_image_bytes = 0;  // of all images together
 
     std::vector<ServiceURL> auction_urls;  // one, or the nodes of a cluster
@@ -156,11 +85,10 @@ struct Settings {  // NOLINT(clang-analyzer-optin.performance.Padding): ordered 
     std::vector<ServiceURL> coordinator_urls;  // empty: no two-phase commit
 
     struct Place {
-        bool runs_here = false;
         std::uint16_t port = 0;
         ServiceURL url;
     };
-    std::map<std::string, Place> listed;  // by ListedService::name
+    std::map<Service, Place> listed;  // see ServiceRow::is_listed
 
     Middleware::Secrets secrets;
     TLSMode tls_mode = TLSMode::prefer;

@@ -6,7 +6,8 @@
 #include "common/base/text.h"
 #include "common/postgres/connection_string.h"
 #include "services/contract/limits.h"
-#include "services/settings/settings.h"
+#include "services/settings/environment.h"
+#include "services/settings/settings_help.h"
 
 namespace gavel {
 namespace {
@@ -18,7 +19,7 @@ bool is_setting_name(std::string_view text) {
 
 // Searches the help text, in which the name of each setting is preceded by two spaces.
 bool is_known_setting(std::string_view name) {
-    const std::string_view help(settings_help());
+    static const std::string help = settings_help();
     const std::string wanted = "  " + std::string(name);
     for (auto at = help.find(wanted); at != std::string_view::npos;
          at = help.find(wanted, at + 1)) {

@@ -26,8 +26,9 @@ Settings read(const Variables& variables) {
     return Settings::read(environment_of(variables));
 }
 
-CoordinatorSettings read_coordinator(const Variables& variables) {
-    return CoordinatorSettings::read(environment_of(variables));
+CoordinatorSettings read_coordinator(Variables variables) {
+    variables["SERVICE"] = "two_phase_coordinator";
+    return read(variables).coordinator;
 }
 
 // The error text, or "" if the settings are accepted.
@@ -53,7 +54,7 @@ TEST_CASE("without settings all services run here, with the ports of the earlier
     CHECK(settings.auction_port == 8001);
     CHECK(settings.bidding_port == 8002);
     CHECK(settings.history_port == 8003);
-    CHECK(settings.listed.at("notifier").port == 8004);
+    CHECK(settings.listed.at(Service::notifier).port == 8004);
     CHECK(settings.accounts_port == 8005);
     CHECK(settings.frontend_port == 8080);
     CHECK_FALSE(settings.go_gateway_port);
@@ -79,7 +80,7 @@ TEST_CASE("without settings all services run here, with the ports of the earlier
 TEST_CASE("a service that runs alone listens on all addresses") {
     const std::pair<const char*, Service> rows[] = {
         {"auction_service", Service::auction},   {"bidding_service", Service::bidding},
-        {"history_service", Service::history},   {"notifier_service", Service::listed},
+        {"history_service", Service::history},   {"notifier_service", Service::notifier},
         {"accounts_service", Service::accounts}, {"gateway", Service::gateway},
         {"frontend", Service::frontend}};
     for (const auto& [name, service] : rows) {
@@ -122,8 +123,8 @@ TEST_CASE("each variable has its setting") {
     CHECK(settings.auction_port == 2);
     CHECK(settings.bidding_port == 3);
     CHECK(settings.history_port == 4);
-    CHECK(settings.listed.at("notifier").port == 7);
-    CHECK(settings.listed.at("notifier").url.authority() == "n:15");
+    CHECK(settings.listed.at(Service::notifier).port == 7);
+    CHECK(settings.listed.at(Service::notifier).url.authority() == "n:15");
     CHECK(settings.accounts_port == 8);
     CHECK(settings.accounts_url.authority() == "ac:16");
     CHECK(settings.frontend_port == 5);

@@ -1,13 +1,16 @@
 #include <doctest/doctest.h>
 
+#include <set>
 #include <string>
 
 #include "common/base/json.h"
 #include "common/http/response.h"
 #include "services/backup/schedule/backup_record.h"
+#include "services/contract/api/operation.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/runner/package/system_files.h"
 #include "services/settings/house/saved_setup.h"
+#include "services/settings/settings_help.h"
 #include "services/setup/limits.h"
 #include "services/setup/settings_change.h"
 
@@ -28,7 +31,7 @@ int status_of_change(const nlohmann::json& change) {
 
 TEST_CASE(
     "setup: the page's settings are all those of mail and backups in the help, and five more") {
-    const std::string& help = settings_help();
+    const std::string help = settings_help();
     std::size_t count = 5;
     for (const char* prefix : {"\n  MAIL_", "\n  BACKUP_"}) {
         for (auto at = help.find(prefix); at != std::string::npos; at = help.find(prefix, at + 1)) {
@@ -38,6 +41,26 @@ TEST_CASE(
         }
     }
     CHECK(count == page_settings.size());
+}
+
+TEST_CASE("setup: the description of the API has the page's settings") {
+    const auto described = api::operation_at("PATCH", "/api/setup").body->names;
+    std::set<std::string> names;
+    for (const PageSetting& setting : page_settings) names.insert(setting.name);
+    CHECK(names == std::set<std::string>(described.begin(), described.end()));
+}
+
+// Processes of different releases compare digests of a part's values in this order.
+TEST_CASE("setup: the page's settings keep their order, and their secrets are marked") {
+    std::string names;
+    for (const PageSetting& setting : page_settings) {
+        names.append(setting.name).append(setting.is_secret ? "* " : " ");
+    }
+    CHECK(names ==
+          "PUBLIC_URL ACCESS FRONTEND_BIND_ADDRESS MAIL_URL* MAIL_OAUTH_URL MAIL_OAUTH_CLIENT_ID "
+          "MAIL_OAUTH_CLIENT_SECRET* MAIL_OAUTH_REFRESH_TOKEN* MAIL_OAUTH_SCOPE STRIPE_SECRET_KEY* "
+          "STRIPE_WEBHOOK_SECRET* BACKUP_DIR BACKUP_INTERVAL_SECONDS BACKUP_REPOSITORY "
+          "BACKUP_PASSWORD* BACKUP_ACCESS_KEY_ID* BACKUP_SECRET_ACCESS_KEY* BACKUP_REGION ");
 }
 
 TEST_CASE("setup: a value must pass the validation of a start, and the page's own") {

@@ -4,10 +4,25 @@
 #include <cctype>
 #include <utility>
 
+#include "services/settings/setting_table.h"
+
 namespace gavel {
 
+// The address and the access of the house come first, and then the others as in the help. Processes
+// of different releases compare digests of a part's values, so the order within a part must stay.
+const std::vector<PageSetting> page_settings = [] {
+    std::vector<PageSetting> settings;
+    for (const SettingRow* const row : settings_in_help_order()) {
+        if (!row->page.part.empty()) settings.push_back({row->page, row->name});
+    }
+    std::stable_partition(settings.begin(), settings.end(), [](const PageSetting& setting) {
+        return setting.part == setup_part::address || setting.part == setup_part::access;
+    });
+    return settings;
+}();
+
 const PageSetting& page_setting(const std::string& name) {
-    static constexpr PageSetting unknown{"", ""};
+    static constexpr PageSetting unknown{};
     for (const PageSetting& setting : page_settings) {
         if (name == setting.name) return setting;
     }

@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 // The settings that the page Setup may change, and where each of them lives.
 
@@ -27,34 +28,18 @@ inline constexpr std::array of_house{access, address, mail, cards, backup, off_s
 inline constexpr std::array all{access, address, mail, cards, backup, off_site, machine};
 }  // namespace setup_part
 
-struct PageSetting {
-    const char* name;
-    SetupPart part;
+// What a row of setting_table.cpp says about the page.
+struct PageRule {
+    SetupPart part = {};     // "": the page cannot change the setting
     bool is_secret = false;  // no response, log or backup has its value
     bool needs_restart = false;
 };
-inline constexpr std::array page_settings{
-    PageSetting{.name = "PUBLIC_URL", .part = setup_part::address, .needs_restart = true},
-    PageSetting{.name = "ACCESS", .part = setup_part::access, .needs_restart = true},
-    PageSetting{
-        .name = "FRONTEND_BIND_ADDRESS", .part = setup_part::machine, .needs_restart = true},
-    PageSetting{.name = "MAIL_URL", .part = setup_part::mail, .is_secret = true},
-    PageSetting{.name = "MAIL_OAUTH_URL", .part = setup_part::mail},
-    PageSetting{.name = "MAIL_OAUTH_CLIENT_ID", .part = setup_part::mail},
-    PageSetting{.name = "MAIL_OAUTH_CLIENT_SECRET", .part = setup_part::mail, .is_secret = true},
-    PageSetting{.name = "MAIL_OAUTH_REFRESH_TOKEN", .part = setup_part::mail, .is_secret = true},
-    PageSetting{.name = "MAIL_OAUTH_SCOPE", .part = setup_part::mail},
-    PageSetting{.name = "STRIPE_SECRET_KEY", .part = setup_part::cards, .is_secret = true},
-    PageSetting{.name = "STRIPE_WEBHOOK_SECRET", .part = setup_part::cards, .is_secret = true},
-    PageSetting{.name = "BACKUP_DIR", .part = setup_part::machine},
-    PageSetting{.name = "BACKUP_INTERVAL_SECONDS", .part = setup_part::backup},
-    PageSetting{.name = "BACKUP_REPOSITORY", .part = setup_part::off_site},
-    PageSetting{.name = "BACKUP_PASSWORD", .part = setup_part::off_site, .is_secret = true},
-    PageSetting{.name = "BACKUP_ACCESS_KEY_ID", .part = setup_part::off_site, .is_secret = true},
-    PageSetting{
-        .name = "BACKUP_SECRET_ACCESS_KEY", .part = setup_part::off_site, .is_secret = true},
-    PageSetting{.name = "BACKUP_REGION", .part = setup_part::off_site},
+
+struct PageSetting : PageRule {
+    const char* name = "";
 };
+// The rows that have a part. Do not use it before main() begins.
+extern const std::vector<PageSetting> page_settings;
 
 // For a name that is not in the list, such as one of a later release, the part is "".
 const PageSetting& page_setting(const std::string& name);

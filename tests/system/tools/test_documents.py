@@ -236,14 +236,24 @@ class Links(unittest.TestCase):
 class Help(unittest.TestCase):
     def setUp(self) -> None:
         self.help = run_gavel("--help").stdout
-        page = (ROOT / "docs/configuration.md").read_text()
-        self.first_column = " ".join(re.findall(r"^\| (.*?) \|", page, re.MULTILINE))
+        self.page = (ROOT / "docs/configuration.md").read_text()
+        self.first_column = " ".join(re.findall(r"^\| (.*?) \|", self.page, re.MULTILINE))
 
     def test_the_manual_has_the_settings_of_the_help(self) -> None:
         # A name begins a line, or follows the default of another port.
         listed = set(re.findall(r"(?:^  |\d\)  +)([A-Z][A-Z_]+)", self.help, re.MULTILINE))
         self.assertIn("DATA_DIR", listed)
         self.assertEqual(set(re.findall(r"`([A-Z_]+)`", self.first_column)), listed)
+
+    def test_the_manual_has_the_defaults_of_the_help(self) -> None:
+        # Only defaults of one word are compared, since the two texts describe the others freely.
+        rows = re.findall(r"^\| `([A-Z_]+)` \| `?([^ `|]+)`? \|", self.page, re.MULTILINE)
+        self.assertIn(("GATEWAY_PORT", "8000"), rows)
+        for name, default in rows:
+            # An entry ends with its default. After it come another port, or another name.
+            entry = re.search(rf"(?:^|\d\) +)  {name}\s.*?\(([^()]*)\)(?:  |$(?!\n   ))",
+                              self.help, re.MULTILINE | re.DOTALL)
+            self.assertEqual(entry and entry[1].partition(": ")[0], default, name)
 
     def test_the_manual_has_the_commands_of_the_help(self) -> None:
         section = "".join(re.findall(r"^Commands .*:\n((?:  .*\n)+)", self.help, re.MULTILINE))
