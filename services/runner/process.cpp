@@ -321,52 +321,57 @@ void Process::append_to(MetricsPage& page) const {
 }
 
 void Process::shut_down() {
-    if (stopping_) {
-        on_end_(0);
-        return;
-    }
+    if (stopping_) return on_end_(0);
     stopping_ = true;
+    tasks_.add(stop());
+}
+
+Task<> Process::stop() {
     service_logger("gavel")->info("stopping");
     if (setup_agent_) setup_agent_->shut_down();
     // While another node takes over leadership, this one still answers. So the cluster needs no
     // election time-out. For new settings all nodes restart, so none can take over.
     const bool hands_over =
         !is_restarting_ && auction_node_ && auction_node_->hand_over_leadership();
-    wait_until([this, hands_over] { return !hands_over || !auction_node_->leads(); },
-               handover_checks, [this] { close_servers(); });
-}
-
-void Process::shut_down_for_restart() {
-    service_logger("gavel")->info("starting again with the new settings from the page Setup");
-    for (const auto& server : servers_) server->shut_down();
-    is_restarting_ = true;
-    wait_until([this] { return !gateway_ || gateway_->flush_audit_rows(); }, handover_checks,
-               [this] {
-                   if (!stopping_) shut_down();
-               });
-}
-
-void Process::close_servers() {
+    const Condition has_handed_over = [this] { return !auction_node_->leads(); };
+    if (hands_over) co_await wait_until(has_handed_over, handover_checks);
     for (const auto& server : servers_) server->shut_down();
     if (auctions_in_memory_) auctions_in_memory_->shut_down();
     if (auction_node_) auction_node_->shut_down();
-    wait_until([this] { return connection_count() == 0; }, shutdown_checks, [this] { on_end_(0); });
+    const Condition has_no_connections = [this] { return connection_count() == 0; };
+    co_await wait_until(has_no_connections, shutdown_checks);
+    on_end_(0);
 }
 
-void Process::when_open(const std::function<void()>& then) {
+void Process::shut_down_for_restart() {
+    tasks_.add(stop_for_restart());
+}
+
+Task<> Process::stop_for_restart() {
+    service_logger("gavel")->info("starting again with the new settings from the page Setup");
+    for (const auto& server : servers_) server->shut_down();
+    is_restarting_ = true;
+    const Condition has_stored_audit = [this] { return !gateway_ || gateway_->flush_audit_rows(); };
+    co_await wait_until(has_stored_audit, handover_checks);
+    if (!stopping_) shut_down();
+}
+
+void Process::when_open(Runnable then) {
+    tasks_.add(wait_for_database(std::move(then)));
+}
+
+Task<> Process::wait_for_database(Runnable then) {
     constexpr std::int64_t open_check_ms = 20;
     const bool has_database = auction_node_ != nullptr && !settings_.auction_database.empty() &&
                               settings_.service != Service::raft_node;
-    if (!has_database || auction_node_->house() != nullptr) return then();
-    loop_.call_after_ms(open_check_ms, [this, then] { when_open(then); });
+    while (has_database && auction_node_->house() == nullptr) {
+        co_await pause_ms(loop_, open_check_ms);
+    }
+    then();
 }
 
-void Process::wait_until(const std::function<bool()>& condition, int checks,
-                         const std::function<void()>& then) {
-    if (condition() || checks == 0) return then();
-    loop_.call_after_ms(shutdown_check_ms, [this, condition, checks, then] {
-        wait_until(condition, checks - 1, then);
-    });
+Task<> Process::wait_until(Condition condition, int checks) {
+    for (; !condition() && checks > 0; --checks) co_await pause_ms(loop_, shutdown_check_ms);
 }
 
 std::size_t Process::connection_count() const {

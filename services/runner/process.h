@@ -13,6 +13,7 @@
 #include "common/http/client/service_client.h"
 #include "common/http/server/client_limits.h"
 #include "common/http/server/middleware.h"
+#include "common/runtime/task.h"
 #include "consensus/two_phase_commit/driver/coordinator_service.h"
 #include "consensus/two_phase_commit/driver/participant_handler.h"
 #include "frontend/frontend_handler.h"
@@ -59,7 +60,7 @@ class Process {
 
     // Calls `then` once a log in a database is open; at once with any other log. A Raft node does
     // not wait for its cluster, whose other nodes may be started after it.
-    void when_open(const std::function<void()>& then);
+    void when_open(Runnable then);
     // Answers pending requests, then ends. A second call ends at once.
     void shut_down();
     // The same, after the audit log has the request that has changed the settings.
@@ -98,10 +99,12 @@ class Process {
     // The metrics of the whole process.
     void append_to(MetricsPage& page) const;
     std::size_t connection_count() const;
-    void close_servers();
-    // Calls `then` once the condition holds, or after this many checks.
-    void wait_until(const std::function<bool()>& condition, int checks,
-                    const std::function<void()>& then);
+    Task<> stop();
+    Task<> stop_for_restart();
+    Task<> wait_for_database(Runnable then);
+    using Condition = std::function<bool()>;
+    // Ends once the condition holds, or after this many checks.
+    Task<> wait_until(Condition condition, int checks);
     void end_at_once(const std::string& why);
 
     // process_services.cpp
@@ -175,6 +178,7 @@ class Process {
     std::vector<std::unique_ptr<Listener>> servers_;
     bool stopping_ = false;
     bool is_restarting_ = false;
+    Tasks tasks_;
 };
 
 }  // namespace gavel
