@@ -7,7 +7,7 @@
 #include "common/postgres/connection_string.h"
 #include "services/contract/limits.h"
 #include "services/settings/environment.h"
-#include "services/settings/settings_help.h"
+#include "services/settings/setting_table.h"
 
 namespace gavel {
 namespace {
@@ -17,16 +17,10 @@ bool is_setting_name(std::string_view text) {
                                 std::string_view::npos;
 }
 
-// Searches the help text, in which the name of each setting is preceded by two spaces.
+// REQUIRES: is_setting_name(name)
 bool is_known_setting(std::string_view name) {
-    static const std::string help = settings_help();
-    const std::string wanted = "  " + std::string(name);
-    for (auto at = help.find(wanted); at != std::string_view::npos;
-         at = help.find(wanted, at + 1)) {
-        const auto end = at + wanted.size();
-        if (end == help.size() || help[end] == ' ' || help[end] == '\n') return true;
-    }
-    return false;
+    return std::ranges::any_of(setting_table(),
+                               [name](const SettingRow& row) { return name == row.name; });
 }
 
 bool is_quote(char sign) {

@@ -23,6 +23,11 @@ TEST_CASE("settings file: a comment after a value is no part of it") {
     CHECK(parsed("DATA_DIR= # none").values.at("DATA_DIR").empty());
 }
 
+TEST_CASE("settings file: a word of the help is not the name of a setting") {
+    CHECK_THROWS_AS(parsed("TLS=require"), ConfigError);
+    CHECK_THROWS_AS(parsed("URL=https://auctions.example.org"), ConfigError);
+}
+
 TEST_CASE("settings file: a # in quotes or within a word belongs to the value") {
     CHECK(parsed("DATA_DIR=\"sale #2\" # note").values.at("DATA_DIR") == "sale #2");
     CHECK(parsed("DATA_DIR=sale#2").values.at("DATA_DIR") == "sale#2");
