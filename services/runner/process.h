@@ -13,6 +13,7 @@
 #include "common/http/client/service_client.h"
 #include "common/http/server/client_limits.h"
 #include "common/http/server/middleware.h"
+#include "common/runtime/task.h"
 #include "consensus/two_phase_commit/driver/coordinator_service.h"
 #include "consensus/two_phase_commit/driver/participant_handler.h"
 #include "frontend/frontend_handler.h"
@@ -27,7 +28,6 @@
 #include "services/node/auction_node.h"
 #include "services/runner/leader_wait.h"
 #include "services/runner/metrics_handler.h"
-#include "services/runner/service_table.h"
 #include "services/settings/settings.h"
 
 namespace gavel {
@@ -60,7 +60,7 @@ class Process {
 
     // Calls `then` once a log in a database is open; at once with any other log. A Raft node does
     // not wait for its cluster, whose other nodes may be started after it.
-    void when_open(const std::function<void()>& then);
+    void when_open(Runnable then);
     // Answers pending requests, then ends. A second call ends at once.
     void shut_down();
     // The same, after the audit log has the request that has changed the settings.
@@ -70,22 +70,6 @@ class Process {
     const std::optional<std::string>& failure() const { return failure_; }
 
   private:
-    void make_auction_service();
-    void make_auction_node();
-    void find_older_transactions();
-    void make_bidding_service();
-    void make_history_service();
-    void make_listed_service(const ListedService& listed);
-    void make_accounts_service();
-    void make_gateway();
-    void make_frontend();
-    void make_coordinator();
-    // Logs who may do what.
-    void log_access() const;
-    // Adds the routes of a participant of two-phase commit.
-    const JSONRequestHandler& with_two_phase_routes(const JSONRequestHandler& service);
-    // The path of the database of a view.
-    std::string view_path(const std::string& name) const;
     // A client for a service in another process.
     std::unique_ptr<ServiceClient> connect(const ServiceURL& url);
     ServiceClient& client_for(const JSONRequestHandler* local, const ServiceURL& url);
@@ -115,11 +99,37 @@ class Process {
     // The metrics of the whole process.
     void append_to(MetricsPage& page) const;
     std::size_t connection_count() const;
-    void close_servers();
-    // Calls `then` once the condition holds, or after this many checks.
-    void wait_until(const std::function<bool()>& condition, int checks,
-                    const std::function<void()>& then);
+    Task<> stop();
+    Task<> stop_for_restart();
+    Task<> wait_for_database(Runnable then);
+    using Condition = std::function<bool()>;
+    // Ends once the condition holds, or after this many checks.
+    Task<> wait_until(Condition condition, int checks);
     void end_at_once(const std::string& why);
+
+    // process_services.cpp
+    void make_services();
+    void make_auction_service();
+    void make_auction_node();
+    void find_older_transactions();
+    void make_bidding_service();
+    void make_history_service();
+    void make_accounts_service();
+    void make_notifier_service();
+    // For a JSONRequestHandler that has start() and append_to(MetricsPage&). The metrics include
+    // the sizes of `databases`.
+    template <class Handler>
+    void start_listed(Service service, std::shared_ptr<Handler> handler,
+                      std::vector<std::string> databases = {});
+    void make_gateway();
+    void make_frontend();
+    void make_coordinator();
+    // Logs who may do what.
+    void log_access() const;
+    // Adds the routes of a participant of two-phase commit.
+    const JSONRequestHandler& with_two_phase_routes(const JSONRequestHandler& service);
+    // The path of the database of a view.
+    std::string view_path(const std::string& name) const;
 
     // process_setup.cpp
     void follow_house_settings();
@@ -147,7 +157,7 @@ class Process {
     std::unique_ptr<release_0_1::Transactions> older_transactions_;  // of auction_node_
     std::unique_ptr<history::HistoryService> history_;
     std::unique_ptr<accounts::AccountsService> accounts_;
-    std::map<std::string, MadeService> listed_;  // by ListedService::name
+    std::map<Service, std::shared_ptr<JSONRequestHandler>> listed_;  // see ServiceRow::is_listed
     std::vector<Report> reports_without_port_;
     std::unique_ptr<bidding::BiddingService> bidding_;
     std::unique_ptr<LeaderWait> leader_wait_;        // null without setup_parts_ or an election
@@ -168,6 +178,7 @@ class Process {
     std::vector<std::unique_ptr<Listener>> servers_;
     bool stopping_ = false;
     bool is_restarting_ = false;
+    Tasks tasks_;
 };
 
 }  // namespace gavel
