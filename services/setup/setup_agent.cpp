@@ -6,7 +6,7 @@
 #include "common/base/json.h"
 #include "common/http/invalid_field.h"
 #include "common/metrics/metrics_page.h"
-#include "services/accounts/delivery/delivery_handler.h"
+#include "services/accounts/mails/recipient.h"
 #include "services/backup/off_site/repository.h"
 #include "services/backup/schedule/backup_place.h"
 #include "services/contract/input.h"

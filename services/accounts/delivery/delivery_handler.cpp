@@ -7,14 +7,13 @@
 #include <utility>
 
 #include "common/base/json.h"
-#include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
 #include "common/http/url.h"
 #include "services/accounts/mails/event_mails.h"
+#include "services/accounts/mails/recipient.h"
 #include "services/accounts/records/route_needs.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
-#include "services/contract/mail_texts.h"
 #include "services/contract/person.h"
 
 namespace gavel::accounts {
@@ -118,21 +117,6 @@ Response reminded(const std::vector<AccountNumber>& accounts) {
 }
 
 }  // namespace
-
-std::string read_email(const json& object) {
-    std::string email(without_outer_blanks(text_member(object, "email")));
-    if (!is_mail_address(email))
-        throw invalid_field("email", "email must be an address like ann@example.org");
-    return email;
-}
-
-std::string read_language(const json& object) {
-    return mail_texts().language_for(text_member(object, "language"));
-}
-
-std::string read_region(const json& object) {
-    return region_of("und-" + text_member(object, "region"));
-}
 
 // The data that is collected for one mail or push message before it is sent.
 struct DeliveryHandler::Draft {

@@ -73,13 +73,4 @@ class DeliveryHandler : public JSONRequestHandler {
     Lifetime lifetime_;
 };
 
-// The member `email`, without blanks around it. Throws HTTPError 400.
-std::string read_email(const nlohmann::json& object);
-// The language of mails for the member `language`; "" if there is none.
-std::string read_language(const nlohmann::json& object);
-// The member `region` if it is the code of a country, else "".
-std::string read_region(const nlohmann::json& object);
-
-inline constexpr const char* no_mail_server = "this server sends no e-mail";
-
 }  // namespace gavel::accounts

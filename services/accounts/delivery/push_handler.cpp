@@ -9,7 +9,7 @@
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
 #include "common/logging/logging.h"
-#include "services/accounts/delivery/delivery_handler.h"
+#include "services/accounts/mails/recipient.h"
 #include "services/accounts/records/accounts_store.h"
 #include "services/accounts/records/route_needs.h"
 #include "services/contract/input.h"

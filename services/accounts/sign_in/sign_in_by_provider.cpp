@@ -3,7 +3,7 @@
 
 #include "common/base/json.h"
 #include "common/http/json_request.h"
-#include "services/accounts/delivery/delivery_handler.h"
+#include "services/accounts/mails/recipient.h"
 #include "services/accounts/sign_in/sign_in_handler.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"

@@ -7,7 +7,7 @@
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
 #include "common/web/trusted_client.h"
-#include "services/accounts/delivery/delivery_handler.h"
+#include "services/accounts/mails/recipient.h"
 #include "services/accounts/records/route_needs.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
