@@ -38,6 +38,7 @@ struct Cluster {
                                         return nodes;
                                     }}};
     ImageLibrary library{attachments, limits::max_images_in_memory_bytes};
+    Tasks tasks;
 
     struct Result {
         std::optional<int> status;
@@ -50,22 +51,36 @@ struct Cluster {
         house.owner_changed();
         scheduler.run_ready();
     }
+    static Task<> note_upload(Task<StoredImage> upload, std::shared_ptr<Result> result) {
+        try {
+            result->image = co_await upload;
+            result->status = 201;
+        } catch (const HTTPError& refusal) {
+            result->status = refusal.status();
+        }
+    }
+    static Task<> note_refusal(Task<std::optional<Response>> check,
+                               std::shared_ptr<Result> result) {
+        const std::optional<Response> refusal = co_await check;
+        result->status = refusal ? refusal->status : 200;
+        if (refusal) result->refusal = refusal->body;
+    }
+    static Task<> note_bytes(Task<Attachments::FoundImage> search,
+                             std::optional<ImageBytes>* bytes) {
+        const Attachments::FoundImage found = co_await search;
+        *bytes = found.bytes;
+    }
     std::shared_ptr<Result> upload(const std::string& file) {
         auto result = std::make_shared<Result>();
         const std::size_t sent = others[1].requests().size();
-        library.upload(file, [result](const auto& refusal, const StoredImage& image) {
-            *result = {refusal ? refusal->status() : 201, image};
-        });
+        tasks.add(note_upload(library.upload(file), result));
         scheduler.run_until([&] { return result->status || others[1].requests().size() > sent; });
         return result;
     }
     // The status becomes 200 if an auction may name the images.
     std::shared_ptr<Result> require(std::vector<Digest> images) {
         auto result = std::make_shared<Result>();
-        library.require(std::move(images), [result](const std::optional<Response>& refusal) {
-            result->status = refusal ? refusal->status : 200;
-            if (refusal) result->refusal = refusal->body;
-        });
+        tasks.add(note_refusal(library.require(std::move(images)), result));
         return result;
     }
     void apply(Action action) {
@@ -74,12 +89,10 @@ struct Cluster {
     }
     // The bytes that the node answers with; "" if it has none.
     std::string find(const Digest& sha256) {
-        std::optional<std::string> found;
-        attachments.find_image(sha256, [&found](const ImageBytes& bytes, std::int64_t, bool) {
-            found = bytes == nullptr ? "" : *bytes;
-        });
+        std::optional<ImageBytes> found;
+        tasks.add(note_bytes(attachments.find_image(sha256), &found));
         scheduler.run_until([&] { return found.has_value(); });
-        return *found;
+        return *found == nullptr ? "" : **found;
     }
 };
 
@@ -193,10 +206,10 @@ TEST_CASE("an image that no auction names expires after a day, and is deleted an
     CHECK(cluster.find(unused) == unused_file);
     cluster.scheduler.advance_ms(2 * hour_ms);
     CHECK(cluster.find(used) == used_file);
-    std::optional<bool> is_found;
-    cluster.attachments.find_image_here(
-        unused, [&](const auto& bytes, auto, auto) { is_found = bytes != nullptr; });
-    CHECK(is_found == false);
+    std::optional<ImageBytes> here;
+    cluster.tasks.add(Cluster::note_bytes(cluster.attachments.find_image_here(unused), &here));
+    REQUIRE(here.has_value());
+    CHECK(here->get() == nullptr);
 }
 
 TEST_CASE("images survive a restart, and removed ones are deleted from the disk") {

@@ -481,11 +481,10 @@ Headers account_headers(const CallingAccount& caller) {
     return headers;
 }
 
-Responder naming_account(const CallingAccount& caller, const Responder& respond) {
-    return Responder([caller, respond](Response&& answer) {
-        name_account(caller, answer.headers);
-        respond(std::move(answer));
-    });
+void name_account(const CallingAccount& caller, const JSONRequest& request) {
+    for (const auto& [name, value] : account_headers(caller)) {
+        request.set_response_header(name, value);
+    }
 }
 
 void require(AccessMode mode, Right right, const CallingAccount& caller, Relation relation) {

@@ -41,8 +41,8 @@ CallingAccount find_account(const Caller& caller, const AccountTable& accounts,
 Headers account_headers(const CallingAccount& caller);
 // Adds them to `headers`.
 void name_account(const CallingAccount& caller, Headers& headers);
-// A responder that adds them.
-Responder naming_account(const CallingAccount& caller, const Responder& respond);
+// Adds them to the response of a route's task, whatever that will be.
+void name_account(const CallingAccount& caller, const JSONRequest& request);
 
 // Throws HTTPError 401 or 403 unless access() allows it.
 void require(AccessMode mode, Right right, const CallingAccount& caller, Relation relation);

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "common/base/json.h"
-#include "common/http/json_request.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/settlements.h"
 #include "services/auction/book/journal/journal.h"
 #include "services/auction/book/rules_engine.h"
@@ -56,38 +56,31 @@ bool has_open_obligations(const AuctionBook& book, AccountNumber number) {
 
 // True if this page of a winner's settlement shows a debt. If there are further pages, they are not
 // read, and their lots are assumed to be unpaid.
-bool shows_debt(const nlohmann::json& page) {
+Task<bool> shows_debt(Task<Response> settlement) {
+    Response response = co_await settlement;
+    if (response.status != 200) throw HTTPError(std::move(response));
+    const nlohmann::json page = parse_json(response.body);
     for (const auto& row : page.at("winners")) {
         for (const auto& sum : row.at("sums")) {
-            if (sum.at("owed") != 0) return true;
+            if (sum.at("owed") != 0) co_return true;
         }
     }
-    return !text_member(page, "next").empty();
+    co_return !text_member(page, "next").empty();
 }
 
 }  // namespace
 
-void find_open_business(AuctionHouse& house, AccountNumber number, const Responder& respond,
-                        std::function<void(bool)> then) {
-    const auto finish = [respond, then = std::move(then)](bool has_business) {
-        try {
-            then(has_business);
-        } catch (const HTTPError& error) {
-            respond(JSONResponse::error(error));
-        }
-    };
+Task<bool> has_open_business(AuctionHouse& house, AccountNumber number) {
     const AuctionBook& book = house.live().book();
     for (const AccountNumber one : book.accounts().numbers_of(number)) {
-        if (has_open_obligations(book, one)) return finish(true);
+        if (has_open_obligations(book, one)) return ready(true);
     }
-    if (book.accounts().last_archived_win_us(number) == 0) return finish(false);
+    if (book.accounts().last_archived_win_us(number) == 0) return ready(false);
     SettlementQuery query;
     query.bidder = name_of_account(number);
     query.limit = limits::max_settlement_page;
-    answer_with_settlement(house, query, Responder([respond, finish](Response page) {
-                               if (page.status != 200) return respond(std::move(page));
-                               finish(shows_debt(parse_json(page.body)));
-                           }));
+    return shows_debt(response_of(
+        [&](const Responder& respond) { answer_with_settlement(house, query, respond); }));
 }
 
 bool has_recent_stake(const AuctionBook& book, AccountNumber number) {

@@ -1,8 +1,6 @@
 #pragma once
 
-#include <functional>
-
-#include "common/http/response.h"
+#include "common/runtime/task.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/house/auction_house.h"
 #include "services/contract/account.h"
@@ -12,11 +10,10 @@
 
 namespace gavel::auction {
 
-// Calls `then` with true if the account sells an open lot, may still win one, has a held order, or
-// owes or is owed money. Its owner must then keep the name, an address and the account. If the
-// archive cannot be read, or `then` throws HTTPError, the error is sent through `respond`.
-void find_open_business(AuctionHouse& house, AccountNumber number, const Responder& respond,
-                        std::function<void(bool)> then);
+// True if the account sells an open lot, may still win one, has a held order, or owes or is owed
+// money. Its owner must then keep the name, an address and the account. Throws HTTPError if the
+// archive cannot be read.
+Task<bool> has_open_business(AuctionHouse& house, AccountNumber number);
 
 // The account has won in the last 30 days, or would lead an open lot if higher bids were voided.
 // Its owner cannot delete it.

@@ -8,7 +8,9 @@
 #include "common/base/json.h"
 #include "common/http/json_request_handler.h"
 #include "services/auction/api/answers.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/attachments/attachments.h"
+#include "services/auction/attachments/submit_task.h"
 #include "services/contract/house_setup.h"
 
 namespace gavel::auction {
@@ -98,8 +100,7 @@ class HouseSetupHandler : public JSONRequestHandler {
         return JSONResponse(200, {{"operators", operators}});
     }
 
-    // NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
-    void change(const JSONRequest& request, const Responder& respond) {
+    Task<Response> change(const JSONRequest& request) {
         if (request.body().size() > max_setup_bytes) throw bad_request("the settings are too long");
         SetupState wanted;
         try {
@@ -123,10 +124,10 @@ class HouseSetupHandler : public JSONRequestHandler {
             command.secrets = record.sha256;
             return {std::move(record)};
         };
-        store(edit, setup_attempts, respond);
+        return store(edit);
     }
 
-    void add_session(const JSONRequest& request, const Responder& respond) {
+    Task<Response> add_session(const JSONRequest& request) {
         const auto edit = [this, added = session_in(request)](ChangeSetup& command) {
             std::vector<Digest>& sessions = command.sessions;
             std::erase(sessions, added);
@@ -137,41 +138,38 @@ class HouseSetupHandler : public JSONRequestHandler {
             if (sessions.size() > max_setup_sessions) sessions.erase(sessions.begin());
             return std::vector<Attachment>();
         };
-        store(edit, setup_attempts, respond);
+        return store(edit);
     }
 
-    void store(const Edit& edit, int attempts, const Responder& respond) {
-        const SubmitError missing = house_.not_caught_up();
-        if (missing != SubmitError::none) return respond(answer_for(missing));
-        if (attempts == 0) return respond(JSONResponse::unavailable("people keep changing"));
-        const AccountTable& accounts = book().accounts();
-        const ChangeSetup present{accounts.people_version(), accounts.setup(),
-                                  accounts.find(house_account)->record, accounts.setup_sessions()};
-        ChangeSetup command = present;
-        std::vector<Attachment> records;
-        try {
+    Task<Response> store(Edit edit) {
+        for (int attempt = 0;; ++attempt) {
+            require_caught_up(house_);
+            if (attempt == setup_attempts)
+                co_return JSONResponse::unavailable("people keep changing");
             if (!state().can_change) throw HTTPError(409, "not all nodes are upgraded yet");
-            records = edit(command);
-        } catch (const HTTPError& refusal) {
-            return respond(JSONResponse::error(refusal));
+            ChangeSetup command = present_setup();
+            std::vector<Attachment> records = edit(command);
+            if (command == present_setup()) co_return no_content();
+            const bool is_stored = co_await attachments_.add(std::move(records));
+            if (!is_stored) {
+                co_return JSONResponse::unavailable(
+                    "the settings could not be stored on enough disks");
+            }
+            const LogResult logged = co_await submit_command(house_, std::move(command));
+            if (!logged.outcome) co_return answer_for(logged.error);
+            if (logged.outcome->code != OutcomeCode::changed) co_return no_content();
+            co_await next_turn(house_.scheduler());
         }
-        if (command == present) return respond(no_content());
-        const auto finish = [=, this](SubmitError error, const Outcome* outcome) {
-            if (outcome == nullptr) return respond(answer_for(error));
-            if (outcome->code != OutcomeCode::changed) return respond(no_content());
-            house_.scheduler().post(
-                lifetime_.guard([=, this] { store(edit, attempts - 1, respond); }));
-        };
-        attachments_.add(records, lifetime_.guard([this, command, finish, respond](bool is_stored) {
-            if (is_stored) return house_.submit({.action = command}, lifetime_.guard(finish));
-            respond(JSONResponse::unavailable("the settings could not be stored on enough disks"));
-        }));
     }
-    // NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
+
+    ChangeSetup present_setup() const {
+        const AccountTable& accounts = book().accounts();
+        return {accounts.people_version(), accounts.setup(), accounts.find(house_account)->record,
+                accounts.setup_sessions()};
+    }
 
     Attachments& attachments_;
     AuctionHouse& house_;
-    Lifetime lifetime_;
 };
 
 }  // namespace

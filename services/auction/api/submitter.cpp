@@ -10,6 +10,7 @@
 #include "common/http/tracing/trace.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/consignor_fields.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/book/action_traits.h"
 #include "services/auction/book/merging/name_on_lot.h"
 #include "services/auction/house/admission.h"
@@ -106,13 +107,23 @@ bool grants_access(const Action& action) {
 
 }  // namespace
 
-Render render_count(const char* name) {
-    return [name](const Outcome& outcome) -> Response {
+Render render_accepted(Render accepted) {
+    return [accepted = std::move(accepted)](const Outcome& outcome) {
         if (outcome.code != OutcomeCode::accepted) return answer_for(outcome, nullptr, 200, true);
-        Response response = JSONResponse(200, {{name, outcome.affected}});
+        Response response = accepted(outcome);
         response.headers.set("Gavel-Index", std::to_string(outcome.index));
         return response;
     };
+}
+
+Render render_accepted(int status) {
+    return render_accepted([status](const Outcome&) { return JSONResponse::rendered(status, ""); });
+}
+
+Render render_count(const char* name) {
+    return render_accepted([name](const Outcome& outcome) {
+        return JSONResponse(200, {{name, outcome.affected}});
+    });
 }
 
 void Submitter::Reply::operator()(Response&& response) const {
@@ -171,19 +182,39 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
            request != nullptr ? request->trace() : nullptr});
 }
 
-void Submitter::find_outcome(const JSONRequest& request, const CallingAccount& caller,
-                             Action action, const Done& done) {
+Task<Response> Submitter::submit(const Caller& sender, const JSONRequest* request, Action action,
+                                 Render render) {
+    return response_of([&](const Responder& respond) {
+        submit(sender, request, std::move(action), std::move(render), respond);
+    });
+}
+
+Task<Submitter::Submitted> Submitter::submit_for_outcome(JSONRequest request, Action action,
+                                                         Render render) {
+    const auto rendered = std::make_shared<Outcome>();
+    Render keep = [rendered, render = std::move(render)](const Outcome& outcome) {
+        *rendered = outcome;
+        return render(outcome);
+    };
+    Response response = co_await submit(request, std::move(action), std::move(keep));
+    co_return Submitted{std::move(response), std::move(*rendered)};
+}
+
+Task<LogResult> Submitter::find_outcome(const JSONRequest& request, const CallingAccount& caller,
+                                        Action action) {
     Command command;
     if (caller.role) command.caller = caller.name();
     command.action = std::move(action);
     read_keys(request, caller, command);
     const AuctionBook& book = house_.live().book();
     if (!book.batches_to_search(command).empty()) {
-        return house_.search_key(std::move(command), done,
-                                 [done](const Command&) { done(SubmitError::none, nullptr); });
+        return task_from<LogResult>([&](const auto& done) {
+            house_.search_key(std::move(command), done,
+                              [done](const Command&) { done(SubmitError::none, nullptr); });
+        });
     }
     const auto first = book.first_outcome(command);
-    done(SubmitError::none, first ? &*first : nullptr);
+    return ready(LogResult(SubmitError::none, first ? &*first : nullptr));
 }
 
 // Searches the batches on disk for the command's idempotency key. This must happen before any check
@@ -250,12 +281,17 @@ void Submitter::admit(Command&& command, Sender sender) {
     }
     std::vector<Digest> images = images_in(command.action);
     if (images.empty()) return house_.submit(std::move(command), std::move(done));
-    image_library_.require(std::move(images),
-                           [this, command = std::move(command), done = std::move(done),
-                            reply](std::optional<Response> refusal) {
-                               if (refusal) return reply(std::move(*refusal));
-                               house_.submit(command, done);
-                           });
+    tasks_.add(submit_with_images(std::move(images), std::move(command), std::move(done), reply));
+}
+
+Task<> Submitter::submit_with_images(std::vector<Digest> images, Command command, Done done,
+                                     Reply reply) {
+    std::optional<Response> refusal = co_await image_library_.require(std::move(images));
+    if (refusal) {
+        reply(std::move(*refusal));
+    } else {
+        house_.submit(std::move(command), std::move(done));
+    }
 }
 
 Done Submitter::with_trace(std::shared_ptr<Trace> trace, Done done) const {

@@ -3,8 +3,10 @@
 #include <functional>
 #include <memory>
 #include <utility>
+#include <vector>
 
 #include "common/http/json_request.h"
+#include "common/runtime/task.h"
 #include "services/auction/api/authorization.h"
 #include "services/auction/api/bid_metrics.h"
 #include "services/auction/api/idempotency.h"
@@ -12,6 +14,7 @@
 #include "services/auction/api/rival_bids.h"
 #include "services/auction/api/salt_header.h"
 #include "services/auction/attachments/image_library.h"
+#include "services/auction/attachments/submit_task.h"
 #include "services/auction/book/command.h"
 #include "services/auction/house/auction_house.h"
 #include "services/auction/house/receipt_search.h"
@@ -41,10 +44,22 @@ class Submitter {
         submit(request.caller(), &request, std::move(action), std::move(render), respond);
     }
 
-    // Finds the outcome that the request's idempotency key has, and appends nothing. `done` gets
-    // null if the key is new, or if the request has none.
-    void find_outcome(const JSONRequest& request, const CallingAccount& caller, Action action,
-                      const Done& done);
+    // The same as tasks, for a handler that goes on after the command.
+    Task<Response> submit(const Caller& sender, const JSONRequest* request, Action action,
+                          Render render);
+    Task<Response> submit(const JSONRequest& request, Action action, Render render) {
+        return submit(request.caller(), &request, std::move(action), std::move(render));
+    }
+    struct Submitted {
+        Response response;
+        Outcome outcome;  // meaningless unless `render` has made the response
+    };
+    Task<Submitted> submit_for_outcome(JSONRequest request, Action action, Render render);
+
+    // Finds the outcome that the request's idempotency key has, and appends nothing. There is none
+    // if the key is new, or if the request has none.
+    Task<LogResult> find_outcome(const JSONRequest& request, const CallingAccount& caller,
+                                 Action action);
 
     // Renders an outcome about one auction. `lean` leaves out the bids.
     Render render_auction(bool lean, int success_status) const;
@@ -82,6 +97,7 @@ class Submitter {
 
     // Responds with a final outcome or a refusal, or passes the command to the house.
     void admit(Command&& command, Sender sender);
+    Task<> submit_with_images(std::vector<Digest> images, Command command, Done done, Reply reply);
     // Wraps `done`, so that it first adds the command's entry and its times to the trace.
     Done with_trace(std::shared_ptr<Trace> trace, Done done) const;
     void search_key(Command command, const Sender& sender);
@@ -114,7 +130,14 @@ class Submitter {
     ReceiptSearch receipts_{house_.scheduler(), house_.live()};
     std::string receipt_buffer_;  // reused by add_receipt()
     std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+    Tasks tasks_;
 };
+
+// Renders an accepted command with `accepted`, and adds its index. Any other outcome gets its usual
+// refusal.
+Render render_accepted(Render accepted);
+// The same with an empty body, which the handler fills in later.
+Render render_accepted(int status);
 
 // Renders the outcome of a command about many auctions: how many it has changed, as the member
 // `name`.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <type_traits>
 #include <utility>
 
 #include "common/base/mutant.h"
@@ -12,6 +13,24 @@ namespace gavel::auction {
 namespace {
 
 constexpr std::int64_t erase_again_ms = 1'000;
+
+template <class Value>
+struct DiskResult {
+    DiskResult() = default;  // the thread's queue was full
+    DiskResult(const std::optional<StorageError>& error, Value result)
+        : is_queued(true), is_done(!error), value(std::move(result)) {}
+
+    bool is_queued = false;
+    bool is_done = false;
+    Value value{};  // the default unless it is done
+};
+
+template <class Store, class Work, class Value = std::invoke_result_t<Work&, Store&>>
+Task<DiskResult<Value>> run_on_disk(StoreThread<Store>& disk, Work work) {
+    return task_from<DiskResult<Value>>([&](const auto& done) {
+        if (!disk.run(std::move(work), done)) done();
+    });
+}
 
 }  // namespace
 
@@ -45,56 +64,51 @@ AttachmentDisk::AttachmentDisk(Host& host, const std::string& images_path,
     if (!people_path.empty()) erase_soon();
 }
 
-bool AttachmentDisk::run(std::function<void()> work, std::function<void()> then) {
-    return image_disk_.run(
-        [work = std::move(work)](ImageStore&) {
-            work();
-            return true;
-        },
-        [then = std::move(then)](const auto&, bool) { then(); });
+Task<bool> AttachmentDisk::run(std::function<void()> work) {
+    auto without_store = [work = std::move(work)](ImageStore&) {
+        work();
+        return true;
+    };
+    const auto result = co_await run_on_disk(image_disk_, std::move(without_store));
+    co_return result.is_queued;
 }
 
-void AttachmentDisk::store(std::vector<Attachment> attachments, Done done) {
-    if (attachments.empty()) return done(true);
-    if (attachments.front().is_record()) {
-        return store_records(std::move(attachments), std::move(done));
-    }
+Task<bool> AttachmentDisk::store(std::vector<Attachment> attachments) {
+    if (attachments.empty()) return ready(true);
+    if (attachments.front().is_record()) return store_records(std::move(attachments));
     Attachment& image = attachments.front();
     if (const auto known = images_.find(image.sha256); known != images_.end()) {
         known->second.used_us = std::max(known->second.used_us, loop_.now_us() - image.age_us);
-        return done(true);
+        return ready(true);
     }
-    waiting_images_.push_back({std::move(image), std::move(done)});
-    if (!is_storing_images_) store_images();
+    return task_from<bool>([&](const auto& done) {
+        waiting_images_.push_back({std::move(image), done});
+        if (!is_storing_images_) tasks_.add(store_images());
+    });
 }
 
 // ---- Pictures ----------------------------------------------------------------------------------
 
-void AttachmentDisk::store_images() {
-    // `writes` is not const, so that the disk's thread moves it on and keeps no copy. Its callbacks
-    // must be destroyed on the loop's thread.
-    auto writes = std::make_shared<std::vector<Write>>(std::exchange(waiting_images_, {}));
-    std::vector<std::pair<Digest, ImageBytes>> files;
-    for (const Write& write : *writes) files.emplace_back(write.image.sha256, write.image.bytes);
-    const auto finish = [this, writes](const std::optional<StorageError>& error, bool) {
+Task<> AttachmentDisk::store_images() {
+    // A writer that hears of its result may store another picture, which starts a new task.
+    while (!waiting_images_.empty() && !std::exchange(is_storing_images_, true)) {
+        const std::vector<Write> writes = std::exchange(waiting_images_, {});
+        std::vector<std::pair<Digest, ImageBytes>> files;
+        for (const Write& write : writes) files.emplace_back(write.image.sha256, write.image.bytes);
+        auto add_files = [files = std::move(files)](ImageStore& store) {
+            store.add(files);
+            return true;
+        };
+        const auto added = co_await run_on_disk(image_disk_, std::move(add_files));
         is_storing_images_ = false;
-        for (const Write& write : *writes) {
+        for (const Write& write : writes) {
             const Image image{write.image.bytes->size(), loop_.now_us() - write.image.age_us};
-            if (!error && images_.emplace(write.image.sha256, image).second) {
+            if (added.is_done && images_.emplace(write.image.sha256, image).second) {
                 image_bytes_ += image.bytes;
             }
         }
-        for (const Write& write : *writes) write.done(!error);
-        if (!waiting_images_.empty() && !is_storing_images_) store_images();
-    };
-    is_storing_images_ = image_disk_.run(
-        [files = std::move(files)](ImageStore& store) {
-            store.add(files);
-            return true;
-        },
-        finish);
-    if (is_storing_images_) return;
-    for (const Write& write : *writes) write.done(false);
+        for (const Write& write : writes) write.done(added.is_done);
+    }
 }
 
 bool AttachmentDisk::touch(const Digest& sha256) {
@@ -103,29 +117,23 @@ bool AttachmentDisk::touch(const Digest& sha256) {
     return known != images_.end();
 }
 
-void AttachmentDisk::read_image(const Digest& sha256,
-                                std::function<void(const ImageBytes&)> found) {
-    if (!images_.contains(sha256)) return found(nullptr);
-    const auto finish = [this, sha256, found](const std::optional<StorageError>& error,
-                                              const ImageBytes& bytes) {
-        if (!error && bytes == nullptr && images_.contains(sha256)) {
-            service_logger("auction_service")
-                ->error(
-                    "{}: the picture {} is damaged. It is copied again if another node or the "
-                    "database has it; else upload its file from the folder images of a backup",
-                    image_store_.path(), to_hex(bytes_of(sha256)));
-            erase_images({sha256});
-        }
-        found(bytes);
+Task<ImageBytes> AttachmentDisk::read_image(Digest sha256) {
+    if (!images_.contains(sha256)) co_return nullptr;
+    const auto read_checked = [sha256](ImageStore& store) -> ImageBytes {
+        auto bytes = store.read(sha256);
+        if (!bytes || sha256_of({*bytes}) != sha256) return nullptr;
+        return std::make_shared<const std::string>(std::move(*bytes));
     };
-    const bool is_queued = image_disk_.run(
-        [sha256](ImageStore& store) -> ImageBytes {
-            auto bytes = store.read(sha256);
-            if (!bytes || sha256_of({*bytes}) != sha256) return nullptr;
-            return std::make_shared<const std::string>(std::move(*bytes));
-        },
-        finish);
-    if (!is_queued) found(nullptr);
+    const auto read = co_await run_on_disk(image_disk_, read_checked);
+    if (read.is_done && read.value == nullptr && images_.contains(sha256)) {
+        service_logger("auction_service")
+            ->error(
+                "{}: the picture {} is damaged. It is copied again if another node or the "
+                "database has it; else upload its file from the folder images of a backup",
+                image_store_.path(), to_hex(bytes_of(sha256)));
+        erase_images({sha256});
+    }
+    co_return read.value;
 }
 
 // If the same picture is uploaded again meanwhile, it is written after this deletion.
@@ -152,29 +160,23 @@ void AttachmentDisk::erase_images(const std::vector<Digest>& hashes) {
 
 // ---- Records -----------------------------------------------------------------------------------
 
-void AttachmentDisk::store_records(std::vector<Attachment> attachments, Done done) {
+Task<bool> AttachmentDisk::store_records(std::vector<Attachment> attachments) {
     std::erase_if(attachments, [this](const auto& one) { return records_.contains(one.sha256); });
-    if (attachments.empty()) return done(true);
-    const auto finish = [this, attachments, done](const std::optional<StorageError>& error,
-                                                  const std::vector<RecordStore::Slot>& slots) {
-        for (std::size_t i = 0; i < slots.size(); ++i) {
-            const Attachment& one = attachments[i];
-            if (records_.add(one.sha256, *one.bytes, slots[i])) continue;
-            to_erase_.push_back(slots[i]);  // a concurrent write has stored the same record
-            erase_soon();
-        }
-        done(!error);
+    if (attachments.empty()) co_return true;
+    auto add_records = [attachments](RecordStore& store) {
+        std::vector<std::string_view> texts;
+        for (const Attachment& one : attachments) texts.emplace_back(*one.bytes);
+        if (mutated("records_stay_in_memory")) return std::vector<RecordStore::Slot>(texts.size());
+        return store.add(texts);
     };
-    const bool is_queued = record_disk_.run(
-        [attachments](RecordStore& store) {
-            std::vector<std::string_view> texts;
-            for (const Attachment& one : attachments) texts.emplace_back(*one.bytes);
-            if (mutated("records_stay_in_memory"))
-                return std::vector<RecordStore::Slot>(texts.size());
-            return store.add(texts);
-        },
-        finish);
-    if (!is_queued) done(false);
+    const auto slots = co_await run_on_disk(record_disk_, std::move(add_records));
+    for (std::size_t i = 0; i < slots.value.size(); ++i) {
+        const Attachment& one = attachments[i];
+        if (records_.add(one.sha256, *one.bytes, slots.value[i])) continue;
+        to_erase_.push_back(slots.value[i]);  // a concurrent write has stored the same record
+        erase_soon();
+    }
+    co_return slots.is_done;
 }
 
 void AttachmentDisk::erase_record(const Digest& sha256) {
@@ -184,34 +186,33 @@ void AttachmentDisk::erase_record(const Digest& sha256) {
     erase_soon();
 }
 
-void AttachmentDisk::when_erased(Done done) {
-    if (!is_erasing_) return done(true);
-    waiting_for_erasure_.push_back(std::move(done));
+Task<bool> AttachmentDisk::when_erased() {
+    if (!is_erasing_) return ready(true);
+    return task_from<bool>([this](const auto& done) { waiting_for_erasure_.push_back(done); });
 }
 
 void AttachmentDisk::erase_soon() {
-    if (!std::exchange(is_erasing_, true)) loop_.post(lifetime_.guard([this] { erase_slots(); }));
+    if (!std::exchange(is_erasing_, true)) tasks_.add(erase_slots());
 }
 
-void AttachmentDisk::erase_slots() {
-    const auto finish = [this, count = to_erase_.size()](bool has_failed) {
-        if (has_failed) {
-            loop_.call_after_ms(erase_again_ms, lifetime_.guard([this] { erase_slots(); }));
-        } else {
-            to_erase_.erase(to_erase_.begin(),
-                            to_erase_.begin() + static_cast<std::ptrdiff_t>(count));
-            if (!to_erase_.empty()) return erase_slots();
-            is_erasing_ = false;
-        }
-        for (const Done& done : std::exchange(waiting_for_erasure_, {})) done(!has_failed);
-    };
-    const bool is_queued = record_disk_.run(
-        [slots = to_erase_](RecordStore& store) {
+Task<> AttachmentDisk::erase_slots() {
+    co_await next_turn(loop_);
+    while (is_erasing_) {
+        const std::ptrdiff_t count = std::ssize(to_erase_);
+        auto erase = [slots = to_erase_](RecordStore& store) {
             store.erase(slots);
             return true;
-        },
-        [finish](const std::optional<StorageError>& error, bool) { finish(error.has_value()); });
-    if (!is_queued) finish(true);
+        };
+        const auto erased = co_await run_on_disk(record_disk_, std::move(erase));
+        if (erased.is_done) {
+            to_erase_.erase(to_erase_.begin(), to_erase_.begin() + count);
+            is_erasing_ = !to_erase_.empty();
+        } else {
+            for (const auto& done : std::exchange(waiting_for_erasure_, {})) done(false);
+            co_await pause_ms(loop_, erase_again_ms);
+        }
+    }
+    for (const auto& done : std::exchange(waiting_for_erasure_, {})) done(true);
 }
 
 }  // namespace gavel::auction

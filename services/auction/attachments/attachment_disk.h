@@ -9,7 +9,7 @@
 
 #include "common/base/crypto.h"
 #include "common/host/host.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "common/storage/exclusive_database.h"
 #include "services/auction/attachments/held_records.h"
 #include "services/auction/attachments/image_store.h"
@@ -38,7 +38,6 @@ class AttachmentDisk {
         // When it was uploaded, or last found in use by an auction, on the loop's clock.
         std::int64_t used_us = 0;
     };
-    using Done = std::function<void(bool is_done)>;
 
     // Opens the files; "": in memory. Throws an error that says what to do when that is impossible.
     // `on_fatal` is called after a failed sync.
@@ -49,32 +48,32 @@ class AttachmentDisk {
     std::uint64_t image_bytes() const { return image_bytes_; }
     const HeldRecords& records() const { return records_; }
 
-    // Stores one picture, or records. REQUIRES: the hashes are right
-    void store(std::vector<Attachment> attachments, Done done);
+    // Stores one picture, or records. False if that has failed. REQUIRES: the hashes are right
+    Task<bool> store(std::vector<Attachment> attachments);
     // Notes that an auction uses the picture, which delays its expiry. False if it is not here.
     bool touch(const Digest& sha256);
-    // Passes null if this node does not have the picture. A damaged one is dropped.
-    void read_image(const Digest& sha256, std::function<void(const ImageBytes&)> found);
+    // Null if this node does not have the picture. A damaged one is dropped.
+    Task<ImageBytes> read_image(Digest sha256);
     // The attachments count as absent at once. A failed deletion is repeated later.
     void erase_images(const std::vector<Digest>& hashes);
     void erase_record(const Digest& sha256);
-    // Calls back with true once no byte of an erased record is in a file, or with false after a
-    // failed attempt.
-    void when_erased(Done done);
+    // Ends with true once no byte of an erased record is in a file, or with false after a failed
+    // attempt.
+    Task<bool> when_erased();
 
-    // Runs work on the thread of pictures, then `then` on the loop. False if too much work waits.
-    [[nodiscard]] bool run(std::function<void()> work, std::function<void()> then);
+    // Runs work on the thread of pictures. False if too much work waits.
+    Task<bool> run(std::function<void()> work);
 
   private:
     struct Write {
         Attachment image;
-        Done done;
+        Completion<bool> done;
     };
 
-    void store_images();
-    void store_records(std::vector<Attachment> attachments, Done done);
+    Task<> store_images();
+    Task<bool> store_records(std::vector<Attachment> attachments);
     void erase_soon();
-    void erase_slots();
+    Task<> erase_slots();
 
     Scheduler& loop_;
     WriteErrorReporter image_trouble_;
@@ -87,14 +86,14 @@ class AttachmentDisk {
     std::vector<Write> waiting_images_;  // those that arrive during a sync share the next one
     bool is_storing_images_ = false;
     std::vector<RecordStore::Slot> to_erase_;
-    std::vector<Done> waiting_for_erasure_;
+    std::vector<Completion<bool>> waiting_for_erasure_;
     bool is_erasing_ = false;  // or will do so soon
     // Declared after everything that their tasks use, since their destructors run all tasks.
     std::unique_ptr<Executor> image_thread_;
     std::unique_ptr<Executor> record_thread_;
     StoreThread<ImageStore> image_disk_;
     StoreThread<RecordStore> record_disk_;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::auction

@@ -132,50 +132,54 @@ void Attachments::erase_unnamed_records() {
         unnamed_.erase(sha256);
         disk_.erase_record(sha256);
     }
-    remove_rows(std::move(erased));
+    tasks_.add(remove_rows(std::move(erased)));
 }
 
 void Attachments::fetch_records_after_ms(std::int64_t delay_ms) {
-    if (std::exchange(is_fetching_records_, true)) return;
-    loop().call_after_ms(delay_ms, lifetime_.guard([this] { fetch_records({}); }));
+    if (!std::exchange(is_fetching_records_, true)) tasks_.add(fetch_records(delay_ms));
 }
 
-// Fetches the missing records in batches, in the order of their hashes, starting after `after`.
-void Attachments::fetch_records(const Digest& after) {
+// Fetches the missing records in batches, in the order of their hashes.
+Task<> Attachments::fetch_records(std::int64_t delay_ms) {
+    co_await pause_ms(loop(), delay_ms);
+    std::vector<Digest> batch = missing_records_after({});
+    while (!batch.empty()) {
+        const OtherCopies::Fetched fetched =
+            co_await others_.fetch(OtherCopies::Kind::records, batch);
+        const bool is_stored = co_await add_copy(fetched.found);
+        if (is_stored && fetched.is_final) note_lost(batch);
+        batch = missing_records_after(batch.back());
+    }
+    is_fetching_records_ = false;
+    has_asked_for_records_ = true;
+    if (awaits_records()) fetch_records_after_ms(fetch_again_ms);
+    settle();
+}
+
+std::vector<Digest> Attachments::missing_records_after(const Digest& after) const {
     std::vector<Digest> hashes;
     for (auto next = missing_records_.upper_bound(after);
          next != missing_records_.end() && hashes.size() < limits::max_changed_people; ++next) {
         hashes.push_back(next->first);
     }
-    if (hashes.empty()) {
-        is_fetching_records_ = false;
-        has_asked_for_records_ = true;
-        if (awaits_records()) fetch_records_after_ms(fetch_again_ms);
-        return settle();
+    return hashes;
+}
+
+// Every place has answered, so those of these records that are still missing are lost.
+void Attachments::note_lost(const std::vector<Digest>& asked_for) {
+    const std::size_t before = lost_records();
+    for (const Digest& sha256 : asked_for) {
+        if (missing_records_.contains(sha256)) lost_.insert(sha256);
     }
-    const auto note_lost = [this, hashes](const OtherCopies::Fetched& fetched, bool is_stored) {
-        const std::size_t before = lost_records();
-        for (const Digest& sha256 : hashes) {
-            if (is_stored && fetched.is_final && missing_records_.contains(sha256)) {
-                lost_.insert(sha256);
-            }
-        }
-        // Only the log's owner reports a loss, because a follower may be asking for a record that a
-        // later entry has already replaced.
-        if (lost_records() > before && house_.is_caught_up_owner()) {
-            service_logger("auction_service")
-                ->error(
-                    "no node has the names and addresses of {} accounts: people.db is damaged or "
-                    "was lost; put the file back, or restore a backup",
-                    lost_records());
-        }
-        fetch_records(hashes.back());
-    };
-    others_.fetch(
-        OtherCopies::Kind::records, hashes, [this, note_lost](const OtherCopies::Fetched& fetched) {
-            add_copy(fetched.found,
-                     [note_lost, fetched](bool is_stored) { note_lost(fetched, is_stored); });
-        });
+    // Only the log's owner reports a loss, because a follower may be asking for a record that a
+    // later entry has already replaced.
+    if (lost_records() > before && house_.is_caught_up_owner()) {
+        service_logger("auction_service")
+            ->error(
+                "no node has the names and addresses of {} accounts: people.db is damaged or "
+                "was lost; put the file back, or restore a backup",
+                lost_records());
+    }
 }
 
 }  // namespace gavel::auction

@@ -14,12 +14,17 @@ Attachments::Attachments(AuctionHouse& house, const Options& options)
       is_durable_(!options.people_path.empty()),
       on_setup_(options.on_setup) {
     house_.on_change([this] { book_changed(); });
-    loop().post(lifetime_.guard([this] { book_changed(); }));
+    tasks_.add(start());
 }
 
 Attachments::~Attachments() {
     house_.on_change(nullptr);
     loop().cancel(next_comparison_);
+}
+
+Task<> Attachments::start() {
+    co_await next_turn(loop());
+    book_changed();
 }
 
 // Does nothing until the book is current, because an outdated book refers to attachments that later
@@ -29,34 +34,31 @@ void Attachments::book_changed() {
     if (has_compared_ && people_version_ == book().accounts().people_version()) return;
     const bool is_first = !has_compared_;
     compare_records();
-    if (is_first) compare_images();
+    if (is_first) tasks_.add(compare_images());
 }
 
-void Attachments::add(const std::vector<Attachment>& attachments, Done done) {
-    if (attachments.empty()) return done(true);
-    auto finish = [this, attachments, done = std::move(done)](bool is_stored) {
-        // The table may have stored records that this disk failed to store. They must be erased
-        // too.
-        if (!is_stored && others_.has_table() && attachments.front().is_record()) {
-            for (const Attachment& record : attachments) {
-                unnamed_.emplace(record.sha256, version_of_record(*record.bytes));
-            }
-            erase_unnamed_records();
+Task<bool> Attachments::add(std::vector<Attachment> attachments) {
+    if (attachments.empty()) co_return true;
+    Task<bool> sent = others_.send(attachments, [&] { return add_copy(attachments); });
+    const bool is_stored = co_await sent;
+    // The table may have stored records that this disk failed to store. They must be erased too.
+    if (!is_stored && others_.has_table() && attachments.front().is_record()) {
+        for (const Attachment& record : attachments) {
+            unnamed_.emplace(record.sha256, version_of_record(*record.bytes));
         }
-        done(is_stored);
-    };
-    add_copy(attachments, others_.send(attachments, std::move(finish)));
+        erase_unnamed_records();
+    }
+    co_return is_stored;
 }
 
-void Attachments::add_copy(const std::vector<Attachment>& attachments, Done done) {
-    disk_.store(attachments, [this, attachments, done = std::move(done)](bool is_stored) {
-        if (is_stored && !attachments.empty()) {
-            if (attachments.front().is_record()) take_records(attachments);
-            missing_images_.erase(attachments.front().sha256);
-            lost_images_.erase(attachments.front().sha256);
-        }
-        done(is_stored);
-    });
+Task<bool> Attachments::add_copy(std::vector<Attachment> attachments) {
+    const bool is_stored = co_await disk_.store(attachments);
+    if (is_stored && !attachments.empty()) {
+        if (attachments.front().is_record()) take_records(attachments);
+        missing_images_.erase(attachments.front().sha256);
+        lost_images_.erase(attachments.front().sha256);
+    }
+    co_return is_stored;
 }
 
 void Attachments::copy_all(Done done) {
@@ -93,71 +95,87 @@ bool Attachments::is_removed(const Digest& sha256) const {
     return book().removed_images().contains(sha256);
 }
 
-void Attachments::find_image_here(const Digest& sha256, Found found) {
+Task<Attachments::FoundImage> Attachments::find_image_here(Digest sha256) {
+    FoundImage found;
     const auto known = disk_.images().find(sha256);
-    if (known == disk_.images().end() || is_removed(sha256)) return found(nullptr, 0, true);
-    disk_.read_image(sha256,
-                     [found = std::move(found), age_us = loop().now_us() - known->second.used_us](
-                         const ImageBytes& bytes) { found(bytes, age_us, true); });
+    if (known == disk_.images().end() || is_removed(sha256)) co_return found;
+    found.age_us = loop().now_us() - known->second.used_us;
+    found.bytes = co_await disk_.read_image(sha256);
+    co_return found;
 }
 
-void Attachments::find_image(const Digest& sha256, Found found) {
-    find_image_here(sha256, [this, sha256, found = std::move(found)](const ImageBytes& bytes,
-                                                                     std::int64_t age_us, bool) {
-        if (bytes != nullptr || is_removed(sha256)) return found(bytes, age_us, true);
-        fetch_image(sha256, found);
-    });
+Task<Attachments::FoundImage> Attachments::find_image(Digest sha256) {
+    const FoundImage here = co_await find_image_here(sha256);
+    if (here.bytes != nullptr || is_removed(sha256)) co_return here;
+    const bool is_new = !fetches_.contains(sha256);
+    if (is_new && fetches_.size() >= limits::max_image_fetches) {
+        co_return FoundImage{.is_final = false};
+    }
+    Task<FoundImage> fetched =
+        task_from<FoundImage>([&](const auto& done) { fetches_[sha256].push_back(done); });
+    if (is_new) tasks_.add(fetch_image(sha256));
+    co_return co_await fetched;
 }
 
 // The hashes of records appear in the log, so somebody could request one as a picture. A record
 // that is fetched here is therefore treated as absent.
-void Attachments::fetch_image(const Digest& sha256, Found found) {
-    const bool is_new = !fetches_.contains(sha256);
-    if (is_new && fetches_.size() >= limits::max_image_fetches) return found(nullptr, 0, false);
-    fetches_[sha256].push_back(std::move(found));
-    if (!is_new) return;
-    const auto finish = [this, sha256](const Attachment& image, bool is_final) {
-        const auto waiting = fetches_.extract(sha256);
-        for (const Found& one : waiting.mapped()) one(image.bytes, image.age_us, is_final);
-    };
-    others_.fetch(
-        OtherCopies::Kind::image, {sha256}, [=, this](const OtherCopies::Fetched& fetched) {
-            const bool is_absent = fetched.found.empty() || fetched.found.front().is_record();
-            lost_images_.erase(sha256);
-            if (is_absent && fetched.is_final && is_missing(sha256)) lost_images_.insert(sha256);
-            if (is_absent) return finish({}, fetched.is_final || fetched.majority_lacks);
-            add_copy(fetched.found, [this, finish, image = fetched.found.front()](bool is_stored) {
-                fetched_images_ += is_stored ? 1 : 0;
-                has_failed_copy_ |= !is_stored;
-                finish(image, is_stored);
-            });
-        });
+Task<> Attachments::fetch_image(Digest sha256) {
+    const std::vector<Digest> hashes{sha256};
+    const OtherCopies::Fetched fetched = co_await others_.fetch(OtherCopies::Kind::image, hashes);
+    lost_images_.erase(sha256);
+    FoundImage image{.is_final = fetched.is_final || fetched.majority_lacks};
+    if (fetched.found.empty() || fetched.found.front().is_record()) {
+        if (fetched.is_final && is_missing(sha256)) lost_images_.insert(sha256);
+    } else {
+        const bool is_stored = co_await add_copy(fetched.found);
+        fetched_images_ += is_stored ? 1 : 0;
+        has_failed_copy_ |= !is_stored;
+        image = {fetched.found.front().bytes, fetched.found.front().age_us, is_stored};
+    }
+    const auto waiting = fetches_.extract(sha256);
+    for (const auto& done : waiting.mapped()) done(image);
 }
 
 // ---- Comparing pictures with the book ----------------------------------------------------------
 
 void Attachments::compare_images_after_ms(std::int64_t delay_ms) {
     loop().cancel(next_comparison_);
-    next_comparison_ = loop().call_after_ms(delay_ms, [this] { compare_images(); });
+    next_comparison_ = loop().call_after_ms(delay_ms, [this] { tasks_.add(compare_images()); });
+}
+
+Task<> Attachments::compare_images() {
+    is_comparing_ = true;
+    has_failed_copy_ = false;
+    const std::vector<Done> waiting = std::exchange(waiting_for_next_, {});
+    const std::set<Digest> missing = co_await find_missing_images();
+    missing_images_ = missing;
+    delete_expired_images();
+    // Fetches one picture at a time, so that the requests of clients take priority.
+    for (auto next = missing.rbegin(); next != missing.rend(); ++next) {
+        co_await find_image(*next);
+        co_await next_turn(loop());
+    }
+    is_comparing_ = false;
+    is_ready_ = true;
+    const bool is_whole = !has_failed_copy_ && (has_all_records() || has_asked_for_records_);
+    for (const Done& done : waiting) done(is_whole);
+    if (!lost_.empty()) fetch_records_after_ms(0);  // a node or a restored file may have come back
+    if (others_.has_table()) tasks_.add(compare_table());
+    compare_images_after_ms(waiting_for_next_.empty() ? limits::image_comparison_ms : 0);
 }
 
 // Examines only a limited number of auctions in each turn of the event loop.
-void Attachments::compare_images() {
-    if (!std::exchange(is_comparing_, true)) {
-        waiting_for_this_ = std::exchange(waiting_for_next_, {});
-        has_failed_copy_ = false;
+Task<std::set<Digest>> Attachments::find_missing_images() {
+    std::set<Digest> missing;
+    NamedImages named;
+    while (true) {
+        named = named_images(book(), named.next, limits::auctions_compared_at_once);
+        for (const Digest& sha256 : named.hashes) {
+            if (!disk_.touch(sha256) && !is_removed(sha256)) missing.insert(sha256);
+        }
+        if (named.next == 0) co_return missing;
+        co_await next_turn(loop());
     }
-    const NamedImages named =
-        named_images(book(), next_compared_, limits::auctions_compared_at_once);
-    for (const Digest& sha256 : named.hashes) {
-        if (!disk_.touch(sha256) && !is_removed(sha256)) newly_missing_.insert(sha256);
-    }
-    next_compared_ = named.next;
-    if (next_compared_ != 0) return loop().post(lifetime_.guard([this] { compare_images(); }));
-    missing_images_ = std::exchange(newly_missing_, {});
-    delete_expired_images();
-    to_fetch_.assign(missing_images_.begin(), missing_images_.end());
-    fetch_missing_images();
 }
 
 // Nodes delete an unused picture an hour after the leader stops accepting it for new auctions
@@ -173,27 +191,7 @@ void Attachments::delete_expired_images() {
         }
     }
     disk_.erase_images(expired);
-    remove_rows(std::move(removed));
-}
-
-// Fetches one picture at a time, so that the requests of clients take priority.
-void Attachments::fetch_missing_images() {
-    if (to_fetch_.empty()) return finish_comparison();
-    const Digest next = to_fetch_.back();
-    to_fetch_.pop_back();
-    find_image(next, [this](const ImageBytes&, std::int64_t, bool) {
-        loop().post(lifetime_.guard([this] { fetch_missing_images(); }));
-    });
-}
-
-void Attachments::finish_comparison() {
-    is_comparing_ = false;
-    is_ready_ = true;
-    const bool is_whole = !has_failed_copy_ && (has_all_records() || has_asked_for_records_);
-    for (const Done& done : std::exchange(waiting_for_this_, {})) done(is_whole);
-    if (!lost_.empty()) fetch_records_after_ms(0);  // a node or a restored file may have come back
-    if (others_.has_table()) compare_table();
-    compare_images_after_ms(waiting_for_next_.empty() ? limits::image_comparison_ms : 0);
+    tasks_.add(remove_rows(std::move(removed)));
 }
 
 }  // namespace gavel::auction

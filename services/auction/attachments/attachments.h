@@ -13,7 +13,7 @@
 
 #include "common/base/crypto.h"
 #include "common/metrics/metrics_page.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/auction/attachments/attachment_disk.h"
 #include "services/auction/attachments/other_copies.h"
 #include "services/auction/house/auction_house.h"
@@ -52,7 +52,7 @@ class Attachments {
         // append no command.
         std::function<void()> on_setup = {};
     };
-    using Done = AttachmentDisk::Done;
+    using Done = std::function<void(bool is_done)>;
 
     // Opens the files. Throws an error that says what to do when that is impossible.
     Attachments(AuctionHouse& house, const Options& options);
@@ -65,10 +65,10 @@ class Attachments {
     const AttachmentDisk& disk() const { return disk_; }
 
     // Stores one picture, or records, here and on a majority of the voters or in the log's
-    // database. After that, a command may refer to them.
-    void add(const std::vector<Attachment>& attachments, Done done);
+    // database. After that, a command may refer to them. False if that has failed.
+    Task<bool> add(std::vector<Attachment> attachments);
     // Stores them on this node only. REQUIRES: the hashes are right
-    void add_copy(const std::vector<Attachment>& attachments, Done done);
+    Task<bool> add_copy(std::vector<Attachment> attachments);
     // Calls back after a comparison that began after this call: with false if another node may have
     // something that this one still lacks.
     void copy_all(Done done);
@@ -84,13 +84,15 @@ class Attachments {
     bool may_come(const Digest& sha256) const {
         return is_missing(sha256) && !lost_images_.contains(sha256);
     }
-    // `bytes` is null if neither this node nor any other that answers has the picture. `age_us` is
-    // the time since its upload. `is_final` is false if too few places have answered, or if this
-    // node could not store the picture.
-    using Found = std::function<void(const ImageBytes& bytes, std::int64_t age_us, bool is_final)>;
-    void find_image(const Digest& sha256, Found found);
+    struct FoundImage {
+        ImageBytes bytes = {};    // null if neither this node nor any other that answers has it
+        std::int64_t age_us = 0;  // since its upload
+        // False if too few places have answered, or if this node could not store the picture.
+        bool is_final = true;
+    };
+    Task<FoundImage> find_image(Digest sha256);
     // Does not ask the other nodes.
-    void find_image_here(const Digest& sha256, Found found);
+    Task<FoundImage> find_image_here(Digest sha256);
 
     // ---- Records ----
     // The record that the book names for the account; empty without one, or while it is missing.
@@ -109,6 +111,7 @@ class Attachments {
   private:
     const AuctionBook& book() const { return house_.live().book(); }
     Scheduler& loop() const { return house_.scheduler(); }
+    Task<> start();
     void book_changed();
 
     // In attachment_records.cpp.
@@ -124,19 +127,20 @@ class Attachments {
     void take_records(const std::vector<Attachment>& records);
     void erase_unnamed_records();
     void fetch_records_after_ms(std::int64_t delay_ms);
-    void fetch_records(const Digest& after);
+    Task<> fetch_records(std::int64_t delay_ms);
+    std::vector<Digest> missing_records_after(const Digest& after) const;
+    void note_lost(const std::vector<Digest>& asked_for);
 
     void compare_images_after_ms(std::int64_t delay_ms);
-    void compare_images();
+    Task<> compare_images();
+    Task<std::set<Digest>> find_missing_images();
     void delete_expired_images();
-    void fetch_missing_images();
-    void fetch_image(const Digest& sha256, Found found);
-    void finish_comparison();
+    Task<> fetch_image(Digest sha256);
 
     // In attachment_database.cpp.
-    void compare_table();
-    void complete_table(std::vector<Digest> absent);
-    void remove_rows(std::vector<Digest> hashes);
+    Task<> compare_table();
+    std::set<Digest> remove_unused_rows(const std::vector<AttachmentTable::Summary>& rows);
+    Task<> remove_rows(std::vector<Digest> hashes);
 
     AuctionHouse& house_;
     AttachmentDisk disk_;
@@ -158,20 +162,17 @@ class Attachments {
     std::function<void(AccountNumber)> on_arrival_ = [](AccountNumber) {};
     std::function<void()> on_settled_ = [] {};
 
-    std::map<Digest, std::vector<Found>> fetches_;  // under way, with those that wait for them
-    std::set<Digest> missing_images_;               // named by the book, as of the last comparison
-    std::set<Digest> lost_images_;                  // missing, and no other place had them
-    std::set<Digest> newly_missing_;                // missing in the comparison that is under way
-    std::uint64_t next_compared_ = 0;               // NamedImages::next of that comparison
-    std::vector<Digest> to_fetch_;                  // still to be fetched after that comparison
+    // The fetches that are under way, with those that wait for them.
+    std::map<Digest, std::vector<Completion<FoundImage>>> fetches_;
+    std::set<Digest> missing_images_;  // named by the book, as of the last comparison
+    std::set<Digest> lost_images_;     // missing, and no other place had them
     bool is_comparing_ = false;
     bool has_failed_copy_ = false;  // in this comparison
     std::vector<Done> waiting_for_next_;
-    std::vector<Done> waiting_for_this_;
     TimerId next_comparison_;
     int comparisons_until_table_ = 0;
     bool owned_log_ = false;  // at the last comparison
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::auction

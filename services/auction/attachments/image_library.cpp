@@ -8,6 +8,12 @@
 namespace gavel::auction {
 namespace {
 
+struct ReadUpload {
+    std::optional<HTTPError> refusal;
+    ImageFile image;
+    Digest sha256{};
+};
+
 Response unknown_image(const Digest& sha256) {
     return JSONResponse::error({409, "unknown_image"},
                                "there is no picture " + to_hex(bytes_of(sha256)) +
@@ -24,77 +30,67 @@ bool ImageLibrary::has(const Digest& sha256) const {
            now_us - found->second.used_us < limits::unused_image_us;
 }
 
-void ImageLibrary::upload(std::string file, Uploaded done) {
-    struct Read {
-        std::optional<HTTPError> refusal;
-        ImageFile image;
-        Digest sha256{};
+Task<StoredImage> ImageLibrary::upload(std::string file) {
+    const auto read = std::make_shared<ReadUpload>();
+    auto read_file = [read, file = std::move(file)] {
+        try {
+            read->image = read_image(file);
+            read->sha256 = sha256_of({read->image.bytes});
+        } catch (const HTTPError& refusal) {
+            read->refusal = refusal;
+        }
     };
-    const auto read = std::make_shared<Read>();
-    const bool is_queued = attachments_.disk().run(
-        [read, file = std::move(file)] {
-            try {
-                read->image = read_image(file);
-                read->sha256 = sha256_of({read->image.bytes});
-            } catch (const HTTPError& refusal) {
-                read->refusal = refusal;
-            }
-        },
-        [this, read, done] {
-            if (read->refusal) return done(read->refusal, {});
-            distribute(read->sha256, std::move(read->image), done);
-        });
-    if (!is_queued) done(HTTPError(503, "too many pictures are being read, try again"), {});
+    const bool is_read = co_await attachments_.disk().run(std::move(read_file));
+    if (!is_read) throw HTTPError(503, "too many pictures are being read, try again");
+    if (read->refusal) throw HTTPError(*read->refusal);
+    ImageFile& image = read->image;
+    const StoredImage stored{read->sha256, image.type, image.width, image.height,
+                             image.bytes.size()};
+    check_upload(stored.sha256, stored.bytes);
+    const std::vector<Attachment> added{
+        {stored.sha256, std::make_shared<const std::string>(std::move(image.bytes))}};
+    const bool is_stored = co_await attachments_.add(added);
+    if (is_stored) co_return stored;
+    throw HTTPError(503, "the picture could not be stored on enough disks, try again later");
 }
 
-void ImageLibrary::distribute(const Digest& sha256, ImageFile image, const Uploaded& done) {
+void ImageLibrary::check_upload(const Digest& sha256, std::size_t bytes) const {
     if (attachments_.is_removed(sha256)) {
-        return done(HTTPError({410, "image_removed"}, "an operator has removed this picture"), {});
+        throw HTTPError({410, "image_removed"}, "an operator has removed this picture");
     }
     const AttachmentDisk& disk = attachments_.disk();
-    const bool is_new = !disk.images().contains(sha256);
-    if (is_new && disk.image_bytes() + image.bytes.size() > max_bytes_) {
-        return done(HTTPError({409, "images_full"},
-                              "the pictures of this house have reached the storage limit of " +
-                                  std::to_string(max_bytes_ / 1'000'000) +
-                                  " MB: an operator can raise IMAGES_MAX_MB"),
-                    {});
+    if (!disk.images().contains(sha256) && disk.image_bytes() + bytes > max_bytes_) {
+        throw HTTPError({409, "images_full"},
+                        "the pictures of this house have reached the storage limit of " +
+                            std::to_string(max_bytes_ / 1'000'000) +
+                            " MB: an operator can raise IMAGES_MAX_MB");
     }
-    const StoredImage stored{sha256, image.type, image.width, image.height, image.bytes.size()};
-    const auto bytes = std::make_shared<const std::string>(std::move(image.bytes));
-    attachments_.add({{sha256, bytes}}, [done, stored](bool is_stored) {
-        if (is_stored) return done(std::nullopt, stored);
-        done(HTTPError(503, "the picture could not be stored on enough disks, try again later"),
-             {});
-    });
 }
 
-void ImageLibrary::add_copy(const Digest& sha256, std::string bytes, Attachments::Done done) {
+Task<bool> ImageLibrary::add_copy(Digest sha256, std::string bytes) {
     const auto copy = std::make_shared<Attachment>();
-    const bool is_queued = attachments_.disk().run(
-        [copy, bytes = std::move(bytes)]() mutable { *copy = Attachment::of(std::move(bytes)); },
-        [this, copy, sha256, done] {
-            if (copy->sha256 != sha256 || copy->is_record()) return done(false);
-            attachments_.add_copy({*copy}, done);
-        });
-    if (!is_queued) done(false);
+    auto hash = [copy, bytes = std::move(bytes)]() mutable {
+        *copy = Attachment::of(std::move(bytes));
+    };
+    const bool is_hashed = co_await attachments_.disk().run(std::move(hash));
+    if (!is_hashed || copy->sha256 != sha256 || copy->is_record()) co_return false;
+    const std::vector<Attachment> added{*copy};
+    co_return co_await attachments_.add_copy(added);
 }
 
-void ImageLibrary::require(std::vector<Digest> images,
-                           std::function<void(std::optional<Response> refusal)> then) {
-    while (!images.empty() && has(images.back())) {
-        attachments_.disk().touch(images.back());
-        images.pop_back();
+Task<std::optional<Response>> ImageLibrary::require(std::vector<Digest> images) {
+    for (auto next = images.rbegin(); next != images.rend(); ++next) {
+        if (!has(*next)) {
+            if (attachments_.disk().images().contains(*next)) co_return unknown_image(*next);
+            const Attachments::FoundImage found = co_await attachments_.find_image(*next);
+            if (!has(*next)) {
+                if (found.is_final) co_return unknown_image(*next);
+                co_return JSONResponse::unavailable("a picture cannot be fetched now, try again");
+            }
+        }
+        attachments_.disk().touch(*next);
     }
-    if (images.empty()) return then(std::nullopt);
-    const Digest next = images.back();
-    if (attachments_.disk().images().contains(next)) return then(unknown_image(next));
-    attachments_.find_image(next, [this, images = std::move(images), next, then = std::move(then)](
-                                      const auto&, auto, bool is_final) {
-        if (has(next)) return require(images, then);
-        if (is_final) return then(unknown_image(next));
-        then(JSONResponse::unavailable("a picture cannot be fetched now, try again"));
-    });
+    co_return std::nullopt;
 }
 
 void ImageLibrary::append_to(MetricsPage& page) const {

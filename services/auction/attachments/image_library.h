@@ -2,7 +2,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -10,6 +9,7 @@
 #include "common/base/crypto.h"
 #include "common/http/response.h"
 #include "common/metrics/metrics_page.h"
+#include "common/runtime/task.h"
 #include "services/auction/attachments/attachments.h"
 #include "services/auction/attachments/image_file.h"
 #include "services/auction/attachments/named_images.h"
@@ -38,23 +38,22 @@ class ImageLibrary {
     // This node has the image, and a new auction may name it.
     bool has(const Digest& sha256) const;
 
-    // Reads a client's file (read_image()), and stores the image on a majority of the nodes.
-    using Uploaded =
-        std::function<void(const std::optional<HTTPError>& refusal, const StoredImage&)>;
-    void upload(std::string file, Uploaded done);
+    // Reads a client's file (read_image()), and stores the image on a majority of the nodes. Throws
+    // HTTPError.
+    Task<StoredImage> upload(std::string file);
 
     // Stores a copy that another node has sent, if it has this hash.
-    void add_copy(const Digest& sha256, std::string bytes, Attachments::Done done);
+    Task<bool> add_copy(Digest sha256, std::string bytes);
 
-    // Calls `then` without a refusal if a new auction may name all of the images. Fetches those
-    // that only other nodes have. 409 is final; 503 if this node cannot get one of them now.
-    void require(std::vector<Digest> images,
-                 std::function<void(std::optional<Response> refusal)> then);
+    // The refusal, or nothing if a new auction may name all of the images. Fetches those that only
+    // other nodes have. 409 is final; 503 if this node cannot get one of them now.
+    Task<std::optional<Response>> require(std::vector<Digest> images);
 
     void append_to(MetricsPage& page) const;
 
   private:
-    void distribute(const Digest& sha256, ImageFile image, const Uploaded& done);
+    // Throws HTTPError.
+    void check_upload(const Digest& sha256, std::size_t bytes) const;
 
     Attachments& attachments_;
     const std::uint64_t max_bytes_;

@@ -18,7 +18,7 @@ namespace {
 struct Votes {
     std::size_t needed = 0;
     std::size_t open = 0;  // places that have not answered yet
-    OtherCopies::Done done;
+    std::function<void(bool is_stored)> done;
 
     void count(bool is_stored) {
         --open;
@@ -27,6 +27,11 @@ struct Votes {
         std::exchange(done, nullptr)(needed == 0);
     }
 };
+
+Task<> count_vote(std::shared_ptr<Votes> votes, Task<bool> write) {
+    const bool is_stored = co_await write;
+    votes->count(is_stored);
+}
 
 // The number of voters, including this node.
 std::size_t count_voters(const std::vector<OtherCopies::Node>& others) {
@@ -54,6 +59,36 @@ ServiceRequest copy_request(const std::vector<Attachment>& attachments) {
     return request_to_node("PUT", "/attachments/records", std::move(lines));
 }
 
+// Learners also receive a copy, since a learner may become a voter at any moment.
+void send_to_nodes(const std::vector<OtherCopies::Node>& nodes,
+                   const std::vector<Attachment>& attachments,
+                   const std::shared_ptr<Votes>& votes) {
+    votes->open = count_voters(nodes);
+    votes->needed = votes->open / 2 + 1;
+    for (const OtherCopies::Node& node : nodes) {
+        const auto count = [votes, is_voter = node.is_voter](const ServiceResult& result) {
+            if (is_voter) votes->count(result.ok() && result.response.status == 204);
+        };
+        node.client->send(copy_request(attachments), count);
+    }
+}
+
+ServiceRequest fetch_request(OtherCopies::Kind kind, const std::set<Digest>& wanted) {
+    if (kind == OtherCopies::Kind::image) {
+        return request_to_node("GET", image_path(*wanted.begin()) + "?here=1", "");
+    }
+    std::string hashes;
+    for (const Digest& sha256 : wanted) hashes += bytes_of(sha256);
+    return request_to_node("POST", "/attachments/records", std::move(hashes));
+}
+
+std::vector<Attachment> attachments_in(Response response, OtherCopies::Kind kind) {
+    if (kind == OtherCopies::Kind::records) return read_record_lines(response.body);
+    constexpr std::int64_t us_per_s = 1'000'000;
+    const auto age_s = parse_number<std::int64_t>(response.headers.find("Age").value_or(""));
+    return {Attachment::of(std::move(response.body), age_s.value_or(0) * us_per_s)};
+}
+
 }  // namespace
 
 std::vector<Attachment> read_record_lines(std::string_view lines) {
@@ -75,129 +110,80 @@ OtherCopies::OtherCopies(Host& host, Nodes nodes, AttachmentTable* table)
               ? nullptr
               : host.make_thread("attachments", {.max_queued = limits::max_queued_image_tasks})) {}
 
-void OtherCopies::use_table(std::function<void(AttachmentTable&)> work, Done done) {
-    // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
-    auto finish = lifetime_.guard([this, done](const std::string& error) {
-        if (!std::exchange(is_failing_, !error.empty()) && !error.empty()) {
+Task<bool> OtherCopies::use_table(std::function<void(AttachmentTable&)> work) {
+    auto on_table = [&table = *table_, work = std::move(work)] { work(table); };
+    try {
+        co_await run_on(*table_thread_, loop_, std::move(on_table));
+        is_failing_ = false;
+    } catch (const ThreadBusy&) {
+        co_return false;
+    } catch (const std::exception& error) {
+        if (!std::exchange(is_failing_, true)) {
             service_logger("auction_service")
-                ->warn("the table of pictures and people cannot be used: {}", error);
+                ->warn("the table of pictures and people cannot be used: {}", error.what());
         }
-        done(error.empty());
-    });
-    const bool is_queued =
-        table_thread_->submit([&loop = loop_, &table = *table_, work = std::move(work),
-                               finish = std::move(finish)]() mutable {
-            std::string why;
-            try {
-                work(table);
-            } catch (const std::exception& error) {
-                why = error.what();
-            }
-            loop.post([finish = std::move(finish), why]() mutable { finish(why); });
-        });
-    if (!is_queued) done(false);
+    }
+    co_return !is_failing_;
 }
 
-OtherCopies::Done OtherCopies::send(const std::vector<Attachment>& attachments, Done done) {
-    const auto votes = std::make_shared<Votes>(Votes{2, 2, std::move(done)});
-    auto count = [votes](bool is_stored) { votes->count(is_stored); };
-    if (has_table()) {
-        use_table(
-            [attachments](AttachmentTable& table) {
+Task<bool> OtherCopies::send(const std::vector<Attachment>& attachments,
+                             const std::function<Task<bool>()>& store_here) {
+    return task_from<bool>([&](const auto& done) {
+        const auto votes = std::make_shared<Votes>(Votes{2, 2, done});
+        if (has_table()) {
+            const auto add_rows = [attachments](AttachmentTable& table) {
                 std::vector<AttachmentTable::Row> rows;
                 for (const Attachment& one : attachments) {
                     rows.push_back({one.sha256, version_of_record(*one.bytes), *one.bytes});
                 }
                 table.add(rows);
-            },
-            count);
-        return count;
-    }
-    const std::vector<Node> nodes = nodes_();
-    votes->open = count_voters(nodes);
-    votes->needed = votes->open / 2 + 1;
-    // Learners also receive a copy, since a learner may become a voter at any moment.
-    for (const Node& node : nodes) {
-        node.client->send(copy_request(attachments),
-                          [count, is_voter = node.is_voter](const ServiceResult& result) {
-                              if (is_voter) count(result.ok() && result.response.status == 204);
-                          });
-    }
-    return count;
+            };
+            tasks_.add(count_vote(votes, use_table(add_rows)));
+        } else {
+            send_to_nodes(nodes_(), attachments, votes);
+        }
+        tasks_.add(count_vote(votes, store_here()));
+    });
 }
 
-struct OtherCopies::Search {
-    Kind kind = Kind::image;
-    std::set<Digest> wanted;
-    std::function<void(Fetched)> done;
-    std::size_t first_node = 0;
-    std::size_t asked = 0;
-    std::size_t lacking_voters = 1;  // this node, and those that have answered 404
-    Fetched result = {};
-
-    // Keeps the attachments that are wanted, and ignores those with any other hash. Returns true if
-    // it has kept any.
-    bool take(std::vector<Attachment> attachments) {
+Task<OtherCopies::Fetched> OtherCopies::fetch(Kind kind, std::vector<Digest> hashes) {
+    const std::size_t first_node = first_asked_;
+    std::set<Digest> wanted(hashes.begin(), hashes.end());
+    Fetched fetched;
+    // Ignores attachments with any other hash. Returns true if it has kept any.
+    const auto keep_wanted = [&wanted, &fetched](std::vector<Attachment> attachments) {
         const std::size_t before = wanted.size();
         for (Attachment& one : attachments) {
-            if (wanted.erase(one.sha256) > 0) result.found.push_back(std::move(one));
+            if (wanted.erase(one.sha256) > 0) fetched.found.push_back(std::move(one));
         }
         return wanted.size() < before;
-    }
-};
-
-void OtherCopies::fetch(Kind kind, std::vector<Digest> hashes, std::function<void(Fetched)> done) {
-    const auto search = std::make_shared<Search>(
-        Search{kind, {hashes.begin(), hashes.end()}, std::move(done), first_asked_});
-    if (!has_table()) return ask_next(search);
-    const auto rows = std::make_shared<std::vector<Attachment>>();
-    use_table(
-        [rows, hashes = std::move(hashes)](AttachmentTable& table) {
+    };
+    if (has_table()) {
+        const auto rows = std::make_shared<std::vector<Attachment>>();
+        auto read_rows = [rows, hashes = std::move(hashes)](AttachmentTable& table) {
             for (auto& bytes : table.read(hashes))
                 rows->push_back(Attachment::of(std::move(bytes)));
-        },
-        [this, rows, search](bool has_answered) {
-            search->take(std::move(*rows));
-            search->result.is_final = has_answered;
-            ask_next(search);
-        });
-}
-
-void OtherCopies::ask_next(const std::shared_ptr<Search>& search) {
-    const std::vector<Node> nodes = nodes_();
-    if (search->wanted.empty() || search->asked >= nodes.size()) {
-        search->result.majority_lacks =
-            !has_table() && search->lacking_voters > count_voters(nodes) / 2;
-        return search->done(std::move(search->result));
+        };
+        fetched.is_final = co_await use_table(std::move(read_rows));
+        keep_wanted(std::move(*rows));
     }
-    const std::size_t place = (search->first_node + search->asked++) % nodes.size();
-    const bool is_image = search->kind == Kind::image;
-    std::string hashes;
-    for (const Digest& sha256 : search->wanted) hashes += bytes_of(sha256);
-    auto request = is_image
-                       ? request_to_node("GET", image_path(*search->wanted.begin()) + "?here=1", "")
-                       : request_to_node("POST", "/attachments/records", std::move(hashes));
-    const auto take = [this, search, place, is_image,
-                       is_voter = nodes[place].is_voter](ServiceResult result) {
+    std::size_t lacking_voters = 1;  // this node, and those that have answered 404
+    std::vector<Node> nodes = nodes_();
+    for (std::size_t asked = 0; !wanted.empty() && asked < nodes.size(); ++asked) {
+        const std::size_t place = (first_node + asked) % nodes.size();
+        ServiceResult result = co_await nodes[place].client->call(fetch_request(kind, wanted));
         const int status = result.ok() ? result.response.status : 0;
         if (status == 200) {
-            constexpr std::int64_t us_per_s = 1'000'000;
-            const auto age_s =
-                parse_number<std::int64_t>(result.response.headers.find("Age").value_or(""));
-            std::string& body = result.response.body;
-            const bool had_some = search->take(
-                is_image
-                    ? std::vector{Attachment::of(std::move(body), age_s.value_or(0) * us_per_s)}
-                    : read_record_lines(body));
-            if (had_some) first_asked_ = place;
+            if (keep_wanted(attachments_in(std::move(result.response), kind))) first_asked_ = place;
         } else if (status == 404) {
-            if (is_voter) ++search->lacking_voters;
+            if (nodes[place].is_voter) ++lacking_voters;
         } else if (!has_table()) {
-            search->result.is_final = false;
+            fetched.is_final = false;
         }
-        ask_next(search);
-    };
-    nodes[place].client->send(std::move(request), lifetime_.guard(take));
+        nodes = nodes_();  // the clients are valid for one turn of the loop only
+    }
+    fetched.majority_lacks = !has_table() && lacking_voters > count_voters(nodes) / 2;
+    co_return fetched;
 }
 
 }  // namespace gavel::auction

@@ -10,7 +10,7 @@
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
 #include "common/log/attachment_table.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/auction/attachments/attachment_disk.h"
 
 namespace gavel::auction {
@@ -27,17 +27,17 @@ class OtherCopies {
         bool is_voter = false;
     };
     using Nodes = std::function<std::vector<Node>()>;
-    using Done = AttachmentDisk::Done;
 
     // `table`: null unless the log is in a database.
     OtherCopies(Host& host, Nodes nodes, AttachmentTable* table);
 
     bool has_table() const { return table_ != nullptr; }
 
-    // Sends one picture, or records. Calls `done` with true once the database or a majority of the
-    // voters has stored them. The caller must pass the result of this node's own write to the
-    // returned function.
-    Done send(const std::vector<Attachment>& attachments, Done done);
+    // Sends one picture, or records, and starts this node's own write with `store_here`. Ends with
+    // true once this node and the database, or a majority of the voters, have stored them. The
+    // remaining writes go on after that.
+    Task<bool> send(const std::vector<Attachment>& attachments,
+                    const std::function<Task<bool>()>& store_here);
 
     struct Fetched {
         std::vector<Attachment> found;
@@ -48,16 +48,13 @@ class OtherCopies {
     };
     enum class Kind : std::uint8_t { image, records };
     // Asks the database, and then one node after the other, until all are found.
-    void fetch(Kind kind, std::vector<Digest> hashes, std::function<void(Fetched)> done);
+    Task<Fetched> fetch(Kind kind, std::vector<Digest> hashes);
 
-    // Runs `work` on the database's thread, and then `done` on the loop, with false if it threw.
+    // Runs `work` on the database's thread. False if it has thrown, or too much work waits.
     // REQUIRES: has_table()
-    void use_table(std::function<void(AttachmentTable&)> work, Done done);
+    Task<bool> use_table(std::function<void(AttachmentTable&)> work);
 
   private:
-    struct Search;
-    void ask_next(const std::shared_ptr<Search>& search);
-
     Scheduler& loop_;
     const Nodes nodes_;
     AttachmentTable* const table_;
@@ -65,8 +62,8 @@ class OtherCopies {
     // seconds.
     std::size_t first_asked_ = 0;
     bool is_failing_ = false;  // the last use of the database has failed
-    Lifetime lifetime_;
     std::unique_ptr<Executor> table_thread_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::auction

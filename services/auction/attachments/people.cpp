@@ -1,11 +1,11 @@
 #include "services/auction/attachments/people.h"
 
 #include <algorithm>
-#include <memory>
 #include <utility>
 
 #include "common/base/json.h"
 #include "common/base/mutant.h"
+#include "services/auction/attachments/submit_task.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/person.h"
@@ -31,11 +31,11 @@ HTTPError people_error(SubmitError error) {
     return try_again("the change cannot be stored at the moment");
 }
 
-}  // namespace
-
 HTTPError people_are_missing() {
     return try_again("some accounts' personal data is stored only on nodes that do not answer");
 }
+
+}  // namespace
 
 People::People(Attachments& attachments)
     : attachments_(attachments), house_(attachments.house()), incomplete_(house_.scheduler()) {
@@ -79,9 +79,15 @@ bool People::is_complete() const {
     return attachments_.has_all_records() && unindexed_.empty();
 }
 
-void People::when_complete(std::function<void(bool)> then) {
-    if (is_complete()) return then(true);
-    incomplete_.add(0, limits::people_wait_ms, std::move(then));
+Task<bool> People::when_complete() {
+    if (is_complete()) return ready(true);
+    return task_from<bool>(
+        [this](const auto& done) { incomplete_.add(0, limits::people_wait_ms, done); });
+}
+
+Task<> People::require_complete() {
+    const bool knows_all = co_await when_complete();
+    if (!knows_all) throw people_are_missing();
 }
 
 void People::index_some() {
@@ -96,16 +102,21 @@ void People::index_some() {
             unreported_.insert(account);
         }
     }
-    report_nameless_later();
-    if (unindexed_.empty() && incomplete_.empty()) return;
-    // The callbacks append commands, which is not allowed while the log is being applied. So they
-    // run in a later turn of the event loop.
+    if (!unreported_.empty() && !will_report_) tasks_.add(keep_reporting_nameless());
+    if (!unindexed_.empty() || !incomplete_.empty()) tasks_.add(continue_indexing());
+}
+
+// Those who wait for all people append commands, which is not allowed while the log is being
+// applied. So they go on in a later turn of the event loop.
+Task<> People::continue_indexing() {
     is_indexing_ = true;
-    house_.scheduler().post(lifetime_.guard([this] {
-        is_indexing_ = false;
-        if (is_complete()) return incomplete_.release(0);
-        if (!unindexed_.empty()) index_some();
-    }));
+    co_await next_turn(house_.scheduler());
+    is_indexing_ = false;
+    if (is_complete()) {
+        incomplete_.release(0);
+    } else if (!unindexed_.empty()) {
+        index_some();
+    }
 }
 
 std::optional<AccountNumber> People::owner_of(const std::string& identity) {
@@ -115,6 +126,15 @@ std::optional<AccountNumber> People::owner_of(const std::string& identity) {
 
 // ---- Writing -----------------------------------------------------------------------------------
 
+Task<AccountNumber> People::change(Change change) {
+    using Result = std::pair<std::optional<HTTPError>, AccountNumber>;
+    Task<Result> changed =
+        task_from<Result>([&](const auto& done) { this->change(std::move(change), done); });
+    const Result result = co_await changed;
+    if (result.first) throw HTTPError(*result.first);
+    co_return result.second;
+}
+
 void People::change(Change change, Done done) {
     if (waiting_.size() >= limits::max_waiting_people) {
         return done(try_again("too many people are being changed"), house_account);
@@ -123,13 +143,13 @@ void People::change(Change change, Done done) {
     write_next();
 }
 
-void People::report_nameless_later() {
-    if (unreported_.empty() || std::exchange(will_report_, true)) return;
-    house_.scheduler().call_after_ms(report_nameless_ms, lifetime_.guard([this] {
-        will_report_ = false;
+Task<> People::keep_reporting_nameless() {
+    will_report_ = true;
+    while (!unreported_.empty()) {
+        co_await pause_ms(house_.scheduler(), report_nameless_ms);
         report_nameless();
-        report_nameless_later();
-    }));
+    }
+    will_report_ = false;
 }
 
 // The outcome needs no check, because an account stays on the list until the book agrees.
@@ -151,41 +171,43 @@ void People::report_nameless() {
     house_.submit({.action = std::move(report)}, [](SubmitError, const Outcome*) {});
 }
 
-// Changes that arrive in one turn of the loop share a batch.
 void People::write_next() {
-    if (waiting_.empty() || std::exchange(is_writing_, true)) return;
-    const auto decide = [this](bool knows_all) {
-        std::optional<HTTPError> refusal;
-        if (!knows_all) refusal = people_are_missing();
-        if (house_.rules_version() < Command::rules_with_people) {
-            refusal = people_error(SubmitError::old_node);
-        }
-        if (!house_.is_caught_up_owner()) refusal = people_error(SubmitError::no_leader);
-        if (!refusal) return decide_waiting();
-        is_writing_ = false;
-        for (const Waiting& one : std::exchange(waiting_, {})) one.done(refusal, house_account);
-    };
-    house_.scheduler().post(lifetime_.guard([this, decide] { when_complete(decide); }));
+    if (!waiting_.empty() && !std::exchange(is_writing_, true)) tasks_.add(write_batch());
 }
 
-void People::decide_waiting() {
-    const auto batch =
-        std::make_shared<Batch>(Batch{{house_.live().book().accounts().people_version()}});
+Task<> People::write_batch() {
+    co_await next_turn(house_.scheduler());  // changes that arrive in one turn share a batch
+    const bool knows_all = co_await when_complete();
+    std::optional<HTTPError> refusal;
+    if (!knows_all) refusal = people_are_missing();
+    if (house_.rules_version() < Command::rules_with_people) {
+        refusal = people_error(SubmitError::old_node);
+    }
+    if (!house_.is_caught_up_owner()) refusal = people_error(SubmitError::no_leader);
+    if (refusal) {
+        is_writing_ = false;
+        for (const Waiting& one : std::exchange(waiting_, {})) one.done(refusal, house_account);
+        co_return;
+    }
+    Batch batch = decide_waiting();
+    if (!batch.callers.empty() || !batch.others.empty()) co_await append(std::move(batch));
+    is_writing_ = false;
+    write_next();
+}
+
+People::Batch People::decide_waiting() {
+    Batch batch{{house_.live().book().accounts().people_version()}};
     std::deque<Waiting> later;
     for (Waiting& one : std::exchange(waiting_, {})) {
         try {
-            if (!add_to(*batch, one)) later.push_back(std::move(one));
+            if (!add_to(batch, one)) later.push_back(std::move(one));
         } catch (const HTTPError& refusal) {
             one.done(refusal, house_account);
         }
     }
     waiting_.insert(waiting_.begin(), std::make_move_iterator(later.begin()),
                     std::make_move_iterator(later.end()));
-    if (batch->callers.empty() && batch->others.empty()) return finish(*batch, std::nullopt, 0);
-    attachments_.add(batch->records, lifetime_.guard([this, batch](bool is_stored) {
-        if (is_stored) return append(batch);
-        finish(*batch, try_again("the change could not be stored on enough disks"), 0);
-    }));
+    return batch;
 }
 
 bool People::add_to(Batch& batch, Waiting& waiting) {
@@ -328,33 +350,35 @@ json People::changed_person(const Change& change) {
     return person;
 }
 
-void People::append(const std::shared_ptr<Batch>& batch) {
-    const auto answer = [this, batch](SubmitError error, const Outcome* outcome) {
-        if (outcome == nullptr) return finish(*batch, people_error(error), 0);
-        if (outcome->code == OutcomeCode::accounts_changed) {
-            return finish(*batch, std::nullopt, outcome->account);
-        }
-        if (outcome->code != OutcomeCode::changed) {
-            return finish(*batch, HTTPError(503, "there is no room for more accounts"), 0);
-        }
-        for (auto* again : {&batch->others, &batch->callers}) {
+// Stores the records, appends the command, and answers the callers. If another change has come
+// first, they wait for the next batch instead.
+Task<> People::append(Batch batch) {
+    const bool is_stored = co_await attachments_.add(batch.records);
+    if (!is_stored) {
+        answer(batch, try_again("the change could not be stored on enough disks"));
+        co_return;
+    }
+    const LogResult logged = co_await submit_command(house_, batch.command);
+    if (!logged.outcome) {
+        answer(batch, people_error(logged.error));
+    } else if (logged.outcome->code == OutcomeCode::accounts_changed) {
+        answer(batch, std::nullopt, logged.outcome->account);
+    } else if (logged.outcome->code != OutcomeCode::changed) {
+        answer(batch, HTTPError(503, "there is no room for more accounts"));
+    } else {
+        for (auto* again : {&batch.others, &batch.callers}) {
             waiting_.insert(waiting_.begin(), std::make_move_iterator(again->begin()),
                             std::make_move_iterator(again->end()));
-            again->clear();
         }
-        finish(*batch, std::nullopt, 0);
-    };
-    house_.submit({.action = batch->command}, lifetime_.guard(answer));
+    }
 }
 
-void People::finish(Batch& batch, const std::optional<HTTPError>& refusal,
+void People::answer(const Batch& batch, const std::optional<HTTPError>& refusal,
                     AccountNumber first_new) {
-    for (const Waiting& one : std::exchange(batch.callers, {})) {
+    for (const Waiting& one : batch.callers) {
         one.done(refusal, one.change.account == house_account ? first_new++ : one.change.account);
     }
-    for (const Waiting& one : std::exchange(batch.others, {})) one.done(refusal, house_account);
-    is_writing_ = false;
-    write_next();
+    for (const Waiting& one : batch.others) one.done(refusal, house_account);
 }
 
 }  // namespace gavel::auction

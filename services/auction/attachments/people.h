@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "common/http/response.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/auction/attachments/attachments.h"
 #include "services/auction/attachments/identity_index.h"
 #include "services/contract/account.h"
@@ -62,16 +62,19 @@ class People {
 
     // This node knows all people.
     bool is_complete() const;
-    // Calls back when this node knows all people, or with false after limits::people_wait_ms.
-    void when_complete(std::function<void(bool is_complete)> then);
+    // Ends when this node knows all people. Throws HTTPError 503 after limits::people_wait_ms.
+    Task<> require_complete();
     // An empty object for an account without a record. Of a deleted one only what invoices need.
     nlohmann::json of(AccountNumber account) const;
     // Like of(), but combined with the people of the merged accounts, as Change::is_merge will
     // store it. That change may still be under way.
     nlohmann::json joined(AccountNumber holder) const;
-    // REQUIRES: called from a callback of when_complete()
+    // REQUIRES: is_complete()
     std::optional<AccountNumber> owner_of(const std::string& identity);
 
+    // The result is the changed or new account. Throws HTTPError.
+    Task<AccountNumber> change(Change change);
+    // The same for a caller that makes many changes at once.
     void change(Change change, Done done);
 
   private:
@@ -89,13 +92,17 @@ class People {
     };
 
     nlohmann::json stored(AccountNumber account) const;
+    // False after limits::people_wait_ms.
+    Task<bool> when_complete();
     void index_some();
+    Task<> continue_indexing();
     // Entries before format 28 did not say whether a record has a name. Once the log has that
     // format, its owner tells the book which of these records have none.
     void report_nameless();
-    void report_nameless_later();
+    Task<> keep_reporting_nameless();
     void write_next();
-    void decide_waiting();
+    Task<> write_batch();
+    Batch decide_waiting();
     // False if the change must wait for the next batch. Throws HTTPError.
     bool add_to(Batch& batch, Waiting& waiting);
     bool add_merge(Batch& batch, Waiting& waiting);
@@ -103,8 +110,9 @@ class People {
     void add_record(Batch& batch, AccountNumber account, const nlohmann::json& person,
                     bool has_new_address);
     nlohmann::json changed_person(const Change& change);
-    void append(const std::shared_ptr<Batch>& batch);
-    void finish(Batch& batch, const std::optional<HTTPError>& refusal, AccountNumber first_new);
+    Task<> append(Batch batch);
+    static void answer(const Batch& batch, const std::optional<HTTPError>& refusal,
+                       AccountNumber first_new = 0);
 
     Attachments& attachments_;
     AuctionHouse& house_;
@@ -116,10 +124,7 @@ class People {
     WaitingReads incomplete_;
     std::deque<Waiting> waiting_;
     bool is_writing_ = false;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
-
-// The refusal while a node lacks records.
-HTTPError people_are_missing();
 
 }  // namespace gavel::auction

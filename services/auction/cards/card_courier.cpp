@@ -58,7 +58,12 @@ const SavedCard* needed_unknown_card(const AuctionBook& book) {
 
 CardCourier::CardCourier(AuctionHouse& house, People& people, StripeSettings settings)
     : house_(house), people_(people), settings_(std::move(settings)) {
-    if (is_on()) tick();
+    if (is_on()) tasks_.add(keep_ticking());
+}
+
+CardCourier::~CardCourier() {
+    stop_.request_stop();
+    house_.scheduler().cancel(budget_timer_);
 }
 
 // Another key can belong to another account, so the schedule begins anew, as for a new owner.
@@ -68,7 +73,7 @@ void CardCourier::set_settings(StripeSettings settings) {
         plan();
     }
     settings_ = std::move(settings);
-    if (is_on() && !is_ticking_) tick();
+    if (is_on() && !is_ticking_) tasks_.add(keep_ticking());
 }
 
 // Another account's key makes no call fail until a card is charged, so this problem is derived
@@ -112,46 +117,43 @@ std::int64_t CardCourier::deadline() const {
     return house_.scheduler().now_us() + wait_ms * 1000;
 }
 
-void CardCourier::attend(SaleId sale, const std::string& party, bool with_list,
-                         std::int64_t deadline_us, Attended then) {
+Task<std::string> CardCourier::attend(SaleId sale, const std::string& party, bool with_list,
+                                      std::int64_t deadline_us) {
     plan();
-    const auto waiter = std::make_shared<Waiter>(Waiter{std::move(then)});
+    std::vector<Job*> awaited;
     for (auto& [key, job] : jobs_) {
         const bool is_own = job.sale == sale && job.party == party;
         if (!is_own && key != search_job && !(with_list && key == cases_job)) continue;
         if (std::exchange(job.unseen_until_us, 0) > house_.scheduler().now_us()) continue;
-        add_waiter(job, waiter);
+        awaited.push_back(&job);
     }
-    wait_until(deadline_us, waiter);
+    return wait_for(awaited, deadline_us);
 }
 
-void CardCourier::test(Attended then) {
+Task<> CardCourier::test() {
     checked_month_.clear();
     plan();
     status_.set_test(CardStatus::Test::running);
-    const auto waiter = std::make_shared<Waiter>(Waiter{std::move(then)});
-    add_waiter(jobs_[test_job], waiter);
-    wait_until(deadline(), waiter);
+    Task<std::string> tested = wait_for({&jobs_[test_job]}, deadline());
+    co_await tested;
 }
 
-void CardCourier::read_payer(const FoundMoney& payment,
-                             std::function<void(const std::string& payer)> then) {
-    const auto waiter = std::make_shared<Waiter>(Waiter{std::move(then)});
-    add_waiter(jobs_[std::string(payer_prefix) + payment.session], waiter);
-    wait_until(deadline(), waiter);
+Task<std::string> CardCourier::read_payer(const FoundMoney& payment) {
+    return wait_for({&jobs_[std::string(payer_prefix) + payment.session]}, deadline());
 }
 
-void CardCourier::add_waiter(Job& job, const std::shared_ptr<Waiter>& waiter) {
-    urge(job);
-    std::erase_if(job.waiters, [](const auto& earlier) { return !earlier->then; });
-    job.waiters.push_back(waiter);
-    ++waiter->jobs;
-}
-
-void CardCourier::wait_until(std::int64_t deadline_us, const std::shared_ptr<Waiter>& waiter) {
-    if (waiter->jobs == 0) return waiter->end();
-    house_.scheduler().call_at(deadline_us, lifetime_.guard([waiter] { waiter->end(); }));
-    start_due_jobs();
+Task<std::string> CardCourier::wait_for(const std::vector<Job*>& jobs, std::int64_t deadline_us) {
+    if (jobs.empty()) return ready(std::string());
+    return task_from<std::string>([&](const auto& done) {
+        const auto waiter = std::make_shared<Waiter>(Waiter{done, jobs.size()});
+        for (Job* const job : jobs) {
+            urge(*job);
+            std::erase_if(job->waiters, [](const auto& earlier) { return !earlier->then; });
+            job->waiters.push_back(waiter);
+        }
+        house_.scheduler().call_at(deadline_us, [waiter] { waiter->end(); });
+        start_due_jobs();
+    });
 }
 
 // An urgent job keeps its place in the queue when its guest asks again.
@@ -184,13 +186,13 @@ void CardCourier::urge_about(const std::set<std::string>& ids,
     }
 }
 
-void CardCourier::tick() {
+Task<> CardCourier::keep_ticking() {
     is_ticking_ = true;
-    house_.scheduler().call_after_ms(courier_tick_ms, lifetime_.guard([this] {
+    while (true) {
+        co_await pause_ms(house_.scheduler(), courier_tick_ms);
         plan();
         start_due_jobs();
-        tick();
-    }));
+    }
 }
 
 // Creates or keeps the job with this key. A job becomes due if it is new, or if `version` shows
@@ -312,13 +314,13 @@ void CardCourier::start_due_jobs() {
         if (next == jobs_.end()) return;
         if (budget_.free_us() > now_us) {
             awaits_budget_ = true;
-            house_.scheduler().call_at(budget_.free_us(), lifetime_.guard([this] {
+            budget_timer_ = house_.scheduler().call_at(budget_.free_us(), [this] {
                 awaits_budget_ = false;
                 start_due_jobs();
-            }));
+            });
             return;
         }
-        run(next->first, work_for(next->first, next->second));
+        tasks_.add(run(next->first, work_for(next->first, next->second)));
     }
 }
 

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/cards/call_budget.h"
 #include "services/auction/cards/card_status.h"
@@ -25,11 +25,8 @@ namespace gavel::auction {
 // thread only. Borrows the house and its people.
 class CardCourier {
   public:
-    // `refusal` is Stripe's error code if Stripe has refused to open a card page, else "".
-    using Attended = std::function<void(const std::string& refusal)>;
-
     CardCourier(AuctionHouse& house, People& people, StripeSettings settings);
-    ~CardCourier() { stop_.request_stop(); }
+    ~CardCourier();
     CardCourier(const CardCourier&) = delete;
     CardCourier& operator=(const CardCourier&) = delete;
 
@@ -46,22 +43,23 @@ class CardCourier {
     // The steady time until which a request that begins now may wait for Stripe.
     std::int64_t deadline() const;
 
-    // Calls `then` once the log reflects Stripe's present state of the buyer's checkouts and
-    // refunds, or at `deadline_us` (steady clock) at the latest. With `with_list`, it also waits
-    // for the list of all refunds and disputes.
-    void attend(SaleId sale, const std::string& party, bool with_list, std::int64_t deadline_us,
-                Attended then);
-    // Calls `then` once status() has the result of a new test, or at the deadline.
-    void test(Attended then);
-    // Calls `then` with Stripe::Report::payer of a found payment, or with "" if Stripe refuses or
-    // has not answered by the deadline. The answer is stored nowhere.
-    void read_payer(const FoundMoney& payment, std::function<void(const std::string& payer)> then);
+    // Ends once the log reflects Stripe's present state of the buyer's checkouts and refunds, or at
+    // `deadline_us` (steady clock) at the latest. With `with_list`, it also waits for the list of
+    // all refunds and disputes. The result is Stripe's error code if Stripe has refused to open a
+    // card page, else "".
+    Task<std::string> attend(SaleId sale, const std::string& party, bool with_list,
+                             std::int64_t deadline_us);
+    // Ends once status() has the result of a new test, or at the deadline.
+    Task<> test();
+    // Stripe::Report::payer of a found payment, or "" if Stripe refuses or has not answered by the
+    // deadline. The answer is stored nowhere.
+    Task<std::string> read_payer(const FoundMoney& payment);
     // Schedules an early read of the Stripe object with this id or payment, if the book knows it.
     void poll_now(const std::string& id, const std::string& payment);
 
   private:
     struct Waiter {
-        Attended then;  // empty once it was called
+        std::function<void(const std::string&)> then;  // ends its task; empty after that
         std::size_t jobs = 0;
         std::string result = {};  // the argument of `then`
         void end();
@@ -102,7 +100,7 @@ class CardCourier {
     bool is_waiting() const;
 
     // These decide when jobs run.
-    void tick();
+    Task<> keep_ticking();
     void plan();
     Job& want(const std::string& key, std::uint64_t version);
     // The job becomes due when the buyer's invoice changes, or one of the two bits of `flags`.
@@ -112,8 +110,8 @@ class CardCourier {
     void want_card_checks();
     void urge(Job& job);
     void urge_about(const std::set<std::string>& ids, const std::set<std::string>& payments);
-    void add_waiter(Job& job, const std::shared_ptr<Waiter>& waiter);
-    void wait_until(std::int64_t deadline_us, const std::shared_ptr<Waiter>& waiter);
+    // Makes the jobs urgent, and ends when all have run, or at the deadline.
+    Task<std::string> wait_for(const std::vector<Job*>& jobs, std::int64_t deadline_us);
     void start_due_jobs();
     bool gets_changes() const;
     std::int64_t pause_after(const std::string& key, const Job& job) const;
@@ -134,19 +132,19 @@ class CardCourier {
     bool has_open_page(const Sale& sale, const std::string& buyer) const;
     bool uses_saved_cards() const;
     Work work_on_refund(const CardCase& refund, const Sale& sale, const Job& job) const;
-    void run(const std::string& key, Work work);
+    Task<> run(std::string key, Work work);
     void take_report(const std::string& key, Stripe::Report& report);
     void take_changes(const Stripe::Report& report);
     // True if the fact of a charge contradicts what the book knows about the key and the card.
     bool shows_other_key(const CardFact& fact) const;
     // Completes the fact with data from the book. Returns false if it must not enter the log.
     bool prepare(CardFact& fact) const;
-    void log_facts(const std::string& key, Stripe::Report report, const Waiters& waiters);
-    // Adds a saved card to its account's record, or removes a deleted one, and then logs the fact.
-    void change_record(const std::string& key, CardFact fact, Stripe::Report rest,
-                       const Waiters& waiters);
-    void log_fact(const std::string& key, CardFact fact, Stripe::Report rest,
-                  const Waiters& waiters);
+    Task<> log_facts(std::string key, Stripe::Report report, Waiters waiters);
+    // Tells the waiters and the operators what the fact means for them.
+    void announce(const CardFact& fact, const Waiters& waiters) const;
+    // Adds a saved card to its account's record, or removes a deleted one. `card` is as in Report.
+    enum class RecordChange : std::uint8_t { made, impossible, postponed };
+    Task<RecordChange> change_record(CardFact fact, std::string card);
 
     // The keys of the jobs for the whole Stripe account. They contain a blank, so they cannot
     // collide with the key of an intention or a session.
@@ -167,6 +165,7 @@ class CardCourier {
     CardStatus status_;
     CallBudget budget_;
     bool awaits_budget_ = false;
+    TimerId budget_timer_;
     bool was_owner_ = false;       // at the last plan()
     bool has_test_cards_ = false;  // with a live key; checked when this node becomes the owner
     std::int64_t open_pages_ = 0;
@@ -182,7 +181,7 @@ class CardCourier {
     std::map<std::string, Job> jobs_;    // by the key of the checkout, refund or job
     std::vector<Executor*> idle_;
     std::vector<std::unique_ptr<Executor>> threads_;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::auction

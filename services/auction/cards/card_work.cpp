@@ -1,10 +1,10 @@
 #include <algorithm>
-#include <tuple>
 #include <utility>
 
 #include "common/base/json.h"
 #include "common/base/mutant.h"
 #include "common/logging/logging.h"
+#include "services/auction/attachments/submit_task.h"
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/cards/card_courier.h"
@@ -234,7 +234,7 @@ CardCourier::Work CardCourier::work_for(const std::string& key, const Job& job) 
     return {};
 }
 
-void CardCourier::run(const std::string& key, Work work) {
+Task<> CardCourier::run(std::string key, Work work) {
     Job& job = jobs_.at(key);
     job.is_running = true;
     job.run_version = job.version;
@@ -245,25 +245,21 @@ void CardCourier::run(const std::string& key, Work work) {
     Executor* const thread = idle_.back();
     idle_.pop_back();
     if (work.run) budget_.spend(house_.scheduler().now_us(), work.calls);
-    auto done = lifetime_.guard([this, key, thread, planned = work.calls,
-                                 waiters = std::exchange(job.waiters, {})](Stripe::Report report) {
-        idle_.push_back(thread);
-        const std::int64_t further = std::ssize(report.calls) - planned;
-        if (further > 0) budget_.spend(house_.scheduler().now_us(), further);
-        take_report(key, report);
-        log_facts(key, std::move(report), waiters);
-        start_due_jobs();
-    });
-    // submit() cannot fail, because the queue of an idle thread has room.
-    std::ignore = thread->submit([&loop = house_.scheduler(), settings = settings_,
-                                  stopped = stop_.get_token(), call = std::move(work.run),
-                                  reported = std::move(done)]() mutable {
+    Waiters waiters = std::exchange(job.waiters, {});
+    auto call_stripe = [settings = settings_, stopped = stop_.get_token(),
+                        call = std::move(work.run)] {
         Stripe stripe(settings, stopped);
         if (call) call(stripe);
-        loop.post([deliver = std::move(reported), report = stripe.take_report()]() mutable {
-            deliver(std::move(report));
-        });
-    });
+        return stripe.take_report();
+    };
+    // This cannot throw ThreadBusy, because the queue of an idle thread has room.
+    Stripe::Report report = co_await run_on(*thread, house_.scheduler(), std::move(call_stripe));
+    idle_.push_back(thread);
+    const std::int64_t further = std::ssize(report.calls) - work.calls;
+    if (further > 0) budget_.spend(house_.scheduler().now_us(), further);
+    take_report(key, report);
+    tasks_.add(log_facts(std::move(key), std::move(report), std::move(waiters)));
+    start_due_jobs();  // the thread does not wait for the log
 }
 
 void CardCourier::take_report(const std::string& key, Stripe::Report& report) {
@@ -363,7 +359,7 @@ bool CardCourier::prepare(CardFact& fact) const {
 }
 
 // Logs the facts one at a time, starting with the last, because Stripe lists the newest first.
-void CardCourier::log_facts(const std::string& key, Stripe::Report report, const Waiters& waiters) {
+Task<> CardCourier::log_facts(std::string key, Stripe::Report report, Waiters waiters) {
     while (!report.facts.empty()) {
         CardFact fact = std::move(report.facts.back());
         report.facts.pop_back();
@@ -373,59 +369,57 @@ void CardCourier::log_facts(const std::string& key, Stripe::Report report, const
         }
         if (!prepare(fact)) continue;
         if (shows_other_key(fact)) checked_month_.clear();
-        const bool is_paid = fact.kind == CardFact::Kind::paid;
-        const auto ended = cards().checkouts.find(fact.key);
-        const bool is_page =
-            ended != cards().checkouts.end() && ended->second.purpose != Checkout::Purpose::charge;
-        if (fact.kind == CardFact::Kind::ended && !fact.text.empty() && is_page) {
-            for (const auto& waiter : waiters) waiter->result = fact.text;
-        } else if (fact.kind == CardFact::Kind::mismatch) {
-            service_logger("cards")->error("{} is not recorded: it has another {}", fact.payment,
-                                           fact.text);
-        } else if (is_paid && (book().sales().find(fact.sale_id) == nullptr ||
-                               ended->second.start.party.empty())) {
-            service_logger("cards")->warn("{} waits for the desk: its buyer is not known",
-                                          fact.payment);
-        }
+        announce(fact, waiters);
         if (!report.card.empty() || fact.kind == CardFact::Kind::deleted) {
-            return change_record(key, std::move(fact), std::move(report), waiters);
+            const RecordChange change = co_await change_record(fact, report.card);
+            if (change == RecordChange::postponed) {
+                finish(key, {.has_failed = true}, std::move(waiters));
+                co_return;
+            }
+            if (change == RecordChange::impossible) fact.status = CardCase::Status::failed;
         }
-        return log_fact(key, std::move(fact), std::move(report), waiters);
+        const LogResult logged = co_await submit_command(house_, std::move(fact));
+        if (logged.error != SubmitError::none) {
+            finish(key, {.has_failed = true}, std::move(waiters));
+            co_return;
+        }
     }
-    finish(key, report, waiters);
+    finish(key, report, std::move(waiters));
 }
 
-void CardCourier::change_record(const std::string& key, CardFact fact, Stripe::Report rest,
-                                const Waiters& waiters) {
+void CardCourier::announce(const CardFact& fact, const Waiters& waiters) const {
+    const bool is_paid = fact.kind == CardFact::Kind::paid;
+    const auto ended = cards().checkouts.find(fact.key);
+    const bool is_page =
+        ended != cards().checkouts.end() && ended->second.purpose != Checkout::Purpose::charge;
+    if (fact.kind == CardFact::Kind::ended && !fact.text.empty() && is_page) {
+        for (const auto& waiter : waiters) waiter->result = fact.text;
+    } else if (fact.kind == CardFact::Kind::mismatch) {
+        service_logger("cards")->error("{} is not recorded: it has another {}", fact.payment,
+                                       fact.text);
+    } else if (is_paid && (book().sales().find(fact.sale_id) == nullptr ||
+                           ended->second.start.party.empty())) {
+        service_logger("cards")->warn("{} waits for the desk: its buyer is not known",
+                                      fact.payment);
+    }
+}
+
+Task<CardCourier::RecordChange> CardCourier::change_record(CardFact fact, std::string card) {
     const bool is_saved = fact.kind == CardFact::Kind::saved;
     const AccountNumber holder = book().accounts().holder_of(
         is_saved ? account_named(cards().checkouts.at(fact.key).start.party)
                  : book().accounts().cards().retired.at(fact.key).account);
     People::Change change{holder, nlohmann::json::object()};
-    change.patch["cards"][fact.key] = is_saved ? parse_json(rest.card) : nlohmann::json();
-    auto go_on = [this, key, waiters, holder, logged = std::move(fact), report = std::move(rest)](
-                     const std::optional<HTTPError>& refusal, AccountNumber) mutable {
+    change.patch["cards"][fact.key] = is_saved ? parse_json(card) : nlohmann::json();
+    try {
+        co_await people_.change(std::move(change));
+    } catch (const HTTPError& refusal) {
         // A 409 means that the account is deleted or its record is full, which is final. If the
         // account was merged meanwhile, another attempt will succeed.
-        const bool is_final =
-            refusal && refusal->status() == 409 && !book().accounts().is_merged(holder);
-        if (refusal && !is_final) return finish(key, {.has_failed = true}, waiters);
-        if (is_final) logged.status = CardCase::Status::failed;
-        log_fact(key, std::move(logged), std::move(report), waiters);
-    };
-    people_.change(std::move(change), lifetime_.guard(std::move(go_on)));
-}
-
-void CardCourier::log_fact(const std::string& key, CardFact fact, Stripe::Report rest,
-                           const Waiters& waiters) {
-    Command command;
-    command.action = std::move(fact);
-    auto go_on = [this, key, waiters, report = std::move(rest)](SubmitError error,
-                                                                const Outcome*) mutable {
-        if (error != SubmitError::none) return finish(key, {.has_failed = true}, waiters);
-        log_facts(key, std::move(report), waiters);
-    };
-    house_.submit(std::move(command), lifetime_.guard(std::move(go_on)));
+        const bool is_final = refusal.status() == 409 && !book().accounts().is_merged(holder);
+        co_return is_final ? RecordChange::impossible : RecordChange::postponed;
+    }
+    co_return RecordChange::made;
 }
 
 }  // namespace gavel::auction

@@ -9,6 +9,7 @@
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/invoices/reduced_line.h"
+#include "services/auction/api/written_object.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/cards/stripe_amounts.h"
 #include "services/auction/cards/stripe_signature.h"
@@ -36,11 +37,10 @@ std::string read_return_path(const Fields& fields) {
                         "return_to must be a path of the dashboard in ASCII, like /#/mine");
 }
 
-void refuse_as_stripe(const std::string& refusal) {
-    if (refusal.starts_with("amount_too_")) throw unfit_for_cards();
-    if (refusal.empty()) return;
-    throw HTTPError({409, "card_refused"},
-                    "Stripe refuses the house's request (" + refusal + "): pay at the desk");
+HTTPError refused_by_stripe(const std::string& refusal) {
+    if (refusal.starts_with("amount_too_")) return unfit_for_cards();
+    return {{409, "card_refused"},
+            "Stripe refuses the house's request (" + refusal + "): pay at the desk"};
 }
 
 HTTPError page_has_ended() {
@@ -55,14 +55,6 @@ Response stripe_timeout_response() {
     Response later = JSONResponse::unavailable("Stripe has not answered yet, try again");
     later.headers.set(final_header, "1");
     return later;
-}
-
-void submit_or_refuse(const CardRequests::Submit& submit, const Responder& logged) {
-    try {
-        submit(logged);
-    } catch (const HTTPError& error) {
-        logged(JSONResponse::error(error));
-    }
 }
 
 Response with_headers(Response response, const Headers& first) {
@@ -84,7 +76,7 @@ CardMode CardRequests::mode() const {
 }
 
 std::int64_t CardRequests::chargeable_balance(const StartCheckout& start) const {
-    const Sale* const sale = submitter_.house().live().book().sales().find(start.sale_id);
+    const Sale* const sale = book().sales().find(start.sale_id);
     if (sale == nullptr) throw HTTPError(404, no_sale_message);
     if (sale->details.is_rehearsal)
         throw HTTPError({409, "rehearsal"}, "a rehearsal charges no card");
@@ -100,124 +92,86 @@ std::string CardRequests::return_url(const JSONRequest& request) const {
     return courier_.settings().public_url + path;
 }
 
-void CardRequests::open_page(const JSONRequest& request, Action action, const Page& page,
-                             const Responder& respond) {
-    const auto accepted = std::make_shared<Outcome>();
-    const auto render = [accepted](const Outcome& outcome) -> Response {
-        *accepted = outcome;
+Task<Response> CardRequests::open_page(JSONRequest request, Action action, Page page) {
+    const std::int64_t deadline_us = courier_.deadline();
+    const Render render = [](const Outcome& outcome) -> Response {
         if (outcome.code != OutcomeCode::accepted) return answer_for(outcome, nullptr, 200, true);
-        return JSONResponse::rendered(200, "{}");
+        return JSONResponse::rendered(200, "");
     };
-    const Responder logged(
-        lifetime_.guard([=, this, until_us = courier_.deadline()](Response first) {
-            if (first.status != 200) return respond(std::move(first));
-            const auto answer = [=, this, headers = first.headers](const std::string& refusal) {
-                respond(with_headers(answer_with(page, *accepted, refusal), headers));
-            };
-            courier_.attend(page.sale, page.party, false, until_us, lifetime_.guard(answer));
-        }));
-    submit_or_refuse(
-        [&](const Responder& then) { submitter_.submit(request, std::move(action), render, then); },
-        logged);
+    const Submitter::Submitted logged =
+        co_await submitter_.submit_for_outcome(std::move(request), std::move(action), render);
+    if (logged.response.status != 200) co_return logged.response;
+    const std::string refusal = co_await courier_.attend(page.sale, page.party, false, deadline_us);
+    co_return with_headers(answer_with(page, logged.outcome, refusal), logged.response.headers);
 }
 
 Response CardRequests::answer_with(const Page& page, const Outcome& outcome,
                                    const std::string& refusal) const {
     const Checkout* const checkout = page.find(outcome);
     if (checkout == nullptr || !checkout->is_offered()) {
-        try {
-            refuse_as_stripe(refusal);
-        } catch (const HTTPError& error) {
-            return JSONResponse::error(error);
-        }
-        return JSONResponse::error(page_has_ended());
+        return JSONResponse::error(refusal.empty() ? page_has_ended() : refused_by_stripe(refusal));
     }
     if (checkout->url.empty()) return stripe_timeout_response();
-    std::string body = "{";
-    JSONMembers members(body);
-    if (page.add_members) page.add_members(members, *checkout);
-    members.text("url", checkout->url);
-    members.flag("test_mode", mode() == CardMode::test);
-    return JSONResponse::rendered(page.status, body + '}');
+    return object_response(page.status, [&](JSONObject& out) {
+        if (page.add_members) page.add_members(out, *checkout);
+        out.text("url", checkout->url);
+        out.flag("test_mode", mode() == CardMode::test);
+    });
 }
 
-void CardRequests::checkout(const JSONRequest& request, SaleId sale, const std::string& party,
-                            const Responder& respond) {
+Task<Response> CardRequests::checkout(JSONRequest request, SaleId sale, std::string party) {
     StartCheckout start{sale, party, 0, return_url(request), mode() == CardMode::live};
     start.balance_units = chargeable_balance(start);
-    const AuctionBook& book = submitter_.house().live().book();
-    if (book.billing().cards().has_mismatch(sale, book.accounts().person(party))) {
+    if (book().billing().cards().has_mismatch(sale, book().accounts().person(party))) {
         throw HTTPError({409, "card_mismatch"},
                         "a card payment for this invoice is not recorded yet: ask at the desk");
     }
-    start_round({request.caller(), std::move(start), courier_.deadline(), respond}, &request);
-}
-
-void CardRequests::start_round(Attempt attempt, const JSONRequest* request) {
-    ++attempt.rounds;
-    if (attempt.is_repeated) return await_page(attempt);
-    const auto render = [](const Outcome& outcome) -> Response {
+    const Render render = [](const Outcome& outcome) -> Response {
         if (outcome.code == OutcomeCode::accepted || outcome.code == OutcomeCode::changed) {
-            return JSONResponse::rendered(200, "{}");
+            return JSONResponse::rendered(200, "");
         }
         return answer_for(outcome, nullptr, 200, true);
     };
-    const Responder logged(lifetime_.guard([this, attempt](Response answer) mutable {
-        if (answer.status != 200) return attempt.respond(std::move(answer));
-        attempt.is_repeated = answer.headers.find(replayed_header).has_value();
-        await_page(attempt);
-    }));
-    const auto submit = [&](const Responder& then) {
-        submitter_.submit(attempt.caller, request, attempt.start, render, then);
-    };
-    submit_or_refuse(submit, logged);
+    const std::int64_t deadline_us = courier_.deadline();
+    bool is_repeated = false;
+    for (int round = 0; round < checkout_rounds; ++round) {
+        if (!is_repeated) {
+            // Only the first round uses the idempotency key.
+            const JSONRequest* const keys = round == 0 ? &request : nullptr;
+            Response logged = co_await submitter_.submit(request.caller(), keys, start, render);
+            if (logged.status != 200) co_return logged;
+            is_repeated = logged.headers.find(replayed_header).has_value();
+        }
+        const std::string refusal = co_await courier_.attend(sale, party, false, deadline_us);
+        if (!refusal.empty()) throw refused_by_stripe(refusal);
+        start.balance_units = chargeable_balance(start);
+        if (auto result = result_of_round(start, is_repeated)) co_return std::move(*result);
+        if (submitter_.house().scheduler().now_us() >= deadline_us) break;
+    }
+    co_return stripe_timeout_response();
 }
 
-void CardRequests::await_page(const Attempt& attempt) {
-    courier_.attend(attempt.start.sale_id, attempt.start.party, false, attempt.deadline_us,
-                    lifetime_.guard(std::bind_front(&CardRequests::end_round, this, attempt)));
-}
-
-Response CardRequests::page_for(const Attempt& attempt, const Checkout& page) const {
+std::optional<Response> CardRequests::result_of_round(const StartCheckout& start,
+                                                      bool is_repeated) const {
+    const CardTable& cards = book().billing().cards();
+    const Checkout* const page = cards.checkout_for(start);
+    const Sale& sale = *book().sales().find(start.sale_id);
+    if (sale.ledger.party(PartyId::of(start.party)).has_pending_charge()) {
+        return answer_for({.code = OutcomeCode::charge_pending}, nullptr, 200, true);
+    }
+    if (page == nullptr && is_repeated) throw page_has_ended();
+    if (page == nullptr || page->url.empty() ||
+        cards.may_have_lost_page(sale.id, book().accounts().person(start.party))) {
+        return std::nullopt;
+    }
     Response response =
-        JSONResponse(200, {{"url", page.url}, {"test_mode", mode() == CardMode::test}});
-    if (attempt.is_repeated) response.headers.set(replayed_header, "true");
+        JSONResponse(200, {{"url", page->url}, {"test_mode", mode() == CardMode::test}});
+    if (is_repeated) response.headers.set(replayed_header, "true");
     return response;
 }
 
-void CardRequests::end_round(Attempt attempt, const std::string& refusal) {
-    try {
-        refuse_as_stripe(refusal);
-        AuctionHouse& house = submitter_.house();
-        attempt.start.balance_units = chargeable_balance(attempt.start);
-        const CardTable& cards = house.live().book().billing().cards();
-        const Checkout* const page = cards.checkout_for(attempt.start);
-        const Sale& sale = *house.live().book().sales().find(attempt.start.sale_id);
-        if (sale.ledger.party(PartyId::of(attempt.start.party)).has_pending_charge()) {
-            return attempt.respond(
-                answer_for({.code = OutcomeCode::charge_pending}, nullptr, 200, true));
-        }
-        if (page == nullptr && attempt.is_repeated) throw page_has_ended();
-        if (page != nullptr && !page->url.empty() &&
-            !cards.may_have_lost_page(sale.id,
-                                      house.live().book().accounts().person(attempt.start.party))) {
-            return attempt.respond(page_for(attempt, *page));
-        }
-        if (attempt.rounds < checkout_rounds && house.scheduler().now_us() < attempt.deadline_us) {
-            return start_round(attempt, nullptr);
-        }
-        attempt.respond(stripe_timeout_response());
-    } catch (const HTTPError& error) {
-        attempt.respond(JSONResponse::error(error));
-    }
-}
-
-void CardRequests::check(SaleId sale, const std::string& party, bool with_list,
-                         const Invoice& invoice, const Responder& respond) {
-    courier_.attend(
-        sale, party, with_list, courier_.deadline(),
-        // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
-        lifetime_.guard([invoice, respond](const std::string&) { respond(invoice()); }));
+Task<> CardRequests::check(SaleId sale, std::string party, bool with_list) {
+    co_await courier_.attend(sale, party, with_list, courier_.deadline());
 }
 
 RefundCard CardRequests::read_refund(const JSONRequest& request, const Sale& sale,
@@ -237,19 +191,6 @@ RefundCard CardRequests::read_refund(const JSONRequest& request, const Sale& sal
             reduces_price, reduced};
 }
 
-void CardRequests::refund(const RefundCard& wish, const Submit& submit, const Invoice& invoice,
-                          const Responder& respond) {
-    // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): the Responder frees its copy
-    const Responder after_log(lifetime_.guard([this, wish, invoice, respond](Response logged) {
-        if (logged.status != 200) return respond(std::move(logged));
-        const auto with_first_headers = [invoice, first = logged.headers] {
-            return with_headers(invoice(), first);
-        };
-        check(wish.sale_id, wish.party, false, with_first_headers, respond);
-    }));
-    submit_or_refuse(submit, after_log);
-}
-
 GiveUpRefund CardRequests::read_give_up(const JSONRequest& request, SaleId sale,
                                         const std::string& party) const {
     const Fields fields(request.object());
@@ -260,7 +201,7 @@ GiveUpRefund CardRequests::read_give_up(const JSONRequest& request, SaleId sale,
                         "Stripe may have this refund, and the guest would get the money twice if "
                         "you return it in another way: look it up there, then send force: true");
     }
-    const auto& cases = submitter_.house().live().book().billing().cards().cases_of(sale);
+    const auto& cases = book().billing().cards().cases_of(sale);
     const auto is_named = [&wish](const CardCase& one) { return one.name() == wish.refund; };
     if (std::none_of(cases.begin(), cases.end(), is_named)) {
         throw HTTPError(404, "the sale has no refund with this id");

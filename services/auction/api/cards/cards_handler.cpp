@@ -1,5 +1,6 @@
 #include <array>
 #include <memory>
+#include <utility>
 
 #include "common/base/json_writer.h"
 #include "services/auction/api/answers.h"
@@ -7,6 +8,7 @@
 #include "services/auction/api/cards/found_json.h"
 #include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/api/written_object.h"
 #include "services/auction/book/decisions/restores.h"
 #include "services/auction/json/fees_json.h"
 #include "services/contract/fields.h"
@@ -66,9 +68,7 @@ class CardsHandler : public JSONRequestHandler {
         constexpr std::array tests = {"none", "running", "passed", "failed"};
         const CardStatus state = courier_.status();
         const CardTable& cards = house_.live().book().billing().cards();
-        std::string body;
-        {
-            JSONObject out(body);
+        return object_response(200, [&](JSONObject& out) {
             out.flag("enabled", courier_.is_on());
             out.flag("test_mode", courier_.is_on() && !courier_.settings().is_live());
             out.flag("failing", !state.problems().empty());
@@ -78,16 +78,17 @@ class CardsHandler : public JSONRequestHandler {
             if (book.last_restore().is_waiting || count_held_receipts(book) > 0) {
                 out.flag("restore_waiting", true);
             }
-            out.begin("problems") += '[';
-            for (const auto& [topic, problem] : state.problems()) append_problem(body, problem);
-            body += ']';
-            out.begin("unassigned") += '[';
-            for (const CardCase& one : cards.cases_of(0)) {
-                if (one.currency) append_unassigned(body, one, *one.currency, cards);
+            {
+                JSONList problems = out.list("problems");
+                for (const auto& [topic, problem] : state.problems()) {
+                    append_problem(problems.next(), problem);
+                }
             }
-            body += ']';
-        }
-        return JSONResponse::rendered(200, std::move(body));
+            JSONList unassigned = out.list("unassigned");
+            for (const CardCase& one : cards.cases_of(0)) {
+                if (one.currency) append_unassigned(unassigned.next(), one, *one.currency, cards);
+            }
+        });
     }
 
     Response read_status(const JSONRequest& request) {
@@ -95,10 +96,11 @@ class CardsHandler : public JSONRequestHandler {
         return status();
     }
 
-    void test(const JSONRequest& request, const Responder& respond) {
+    Task<Response> test(JSONRequest request) {
         require(AccessMode::accounts, Right::operate, active_staff_in(request), Relation::nobody);
         require_cards(courier_);
-        courier_.test(lifetime_.guard([this, respond](const std::string&) { respond(status()); }));
+        co_await courier_.test();
+        co_return status();
     }
 
     void confirm_restore(const JSONRequest& request, const Responder& respond) {
@@ -120,7 +122,7 @@ class CardsHandler : public JSONRequestHandler {
 
     // Once the payment is on an invoice, the buyer's erasable record is the only source of her
     // name.
-    void read_payer(const JSONRequest& request, const Responder& respond) {
+    Task<Response> read_payer(JSONRequest request) {
         require(AccessMode::accounts, Right::desk, active_staff_in(request), Relation::nobody);
         const CardTable& cards = house_.live().book().billing().cards();
         const std::string id(request.path_parameter("payment"));
@@ -129,10 +131,9 @@ class CardsHandler : public JSONRequestHandler {
             throw HTTPError(404, "no payment with this id waits for its buyer");
         }
         require_cards(courier_);
-        courier_.read_payer(*payment, [respond](const std::string& payer) {
-            if (!payer.empty()) return respond(JSONResponse::rendered(200, payer));
-            respond(stripe_timeout_response());
-        });
+        std::string payer = co_await courier_.read_payer(*payment);
+        if (payer.empty()) co_return stripe_timeout_response();
+        co_return JSONResponse::rendered(200, std::move(payer));
     }
 
     void assign(const JSONRequest& request, const Responder& respond) {
@@ -156,7 +157,6 @@ class CardsHandler : public JSONRequestHandler {
     AuctionHouse& house_;
     Submitter& submitter_;
     CardCourier& courier_;
-    Lifetime lifetime_;
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/cards/card_requests.h"
 #include "services/auction/api/cards/saved_card_json.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
@@ -23,12 +24,10 @@ namespace {
 using nlohmann::json;
 
 std::vector<ChargeCards::Wanted> read_charges(const json& object) {
-    const json& list = Fields(object).at("charges").value;
-    if (!list.is_array() || list.empty() || list.size() > limits::max_charges_of_request) {
-        throw invalid_field("charges", "charges must be a list of 1 to " +
-                                           std::to_string(limits::max_charges_of_request) +
-                                           " entries");
-    }
+    constexpr std::size_t most = limits::max_charges_of_request;
+    const Field field = Fields(object).at("charges");
+    const json& list =
+        field.list(1, most, "charges must be a list of 1 to " + std::to_string(most) + " entries");
     std::vector<ChargeCards::Wanted> charges;
     std::set<AccountNumber> accounts;
     for (const json& entry : list) {
@@ -80,6 +79,7 @@ class ChargeList {
         std::uint64_t batch = 0;  // 0: all
         CardMode mode = CardMode::off;
         ListPage page = {};
+        bool names_batch = false;
     };
 
     ChargeList(const AuctionBook& book, const People& people, SalesWithLedgers sales, SaleId id,
@@ -111,7 +111,9 @@ class ChargeList {
         const Sale* const sale = sales_.find(id_);
         if (sale == nullptr) return Piece::lost;
         if (std::exchange(is_first_, false)) {
-            out += query_.is_preview ? R"({"due":[)" : R"({"charges":[)";
+            JSONMembers head(out += '{');
+            if (query_.names_batch) head.text("batch", std::to_string(query_.batch));
+            head.begin(query_.is_preview ? "due" : "charges") += '[';
         }
         const auto& parties = sale->ledger.parties;
         for (auto party = parties.upper_bound(last_); party != parties.end(); ++party) {
@@ -255,63 +257,47 @@ class ChargesHandler : public JSONRequestHandler {
         throw HTTPError(404, no_sale_message);
     }
 
-    void answer(SaleId id, const ChargeList::Query& query, const Responder& respond) {
-        house_.ledgers().read(id, [=, this](const SalesWithLedgers* sales) {
-            if (sales == nullptr) return respond(archive_unavailable());
-            const Sale* const sale = sales->find(id);
-            if (sale == nullptr) return respond(JSONResponse::error(404, no_sale_message));
-            ChargeList rows(book(), people_, *sales, id, query);
-            const ListPage& page = rows.choose_page(*sale);
-            respond(page.answer_in_pieces(house_.scheduler(), rows));
-        });
-    }
-
     template <bool IsPreview>
-    void list(const JSONRequest& request, const Responder& respond) {
+    Task<Response> list(const JSONRequest& request) {
         const CallingAccount caller =
             find_account(request.caller(), book().accounts(), house_.clock().now_us());
         if (!is_active_staff(caller)) {
             require(AccessMode::accounts, Right::desk, caller, Relation::nobody);
         }
         const std::uint64_t batch = request.query_number("batch", any_index).value_or(0);
-        answer(sale_named(request), {IsPreview, batch, cards_.mode(), ListPage(request)}, respond);
+        const SaleId id = sale_named(request);
+        return answer(id, {IsPreview, batch, cards_.mode(), ListPage(request)});
+    }
+
+    Task<Response> answer(SaleId id, ChargeList::Query query) {
+        const LedgerRead read = co_await read_sale(house_, id);
+        ChargeList rows(book(), people_, read.sales(), id, std::move(query));
+        const ListPage& page = rows.choose_page(read.sale());
+        co_return page.answer_in_pieces(house_.scheduler(), rows);
     }
 
     // If the request contains only one charge, the response waits briefly for its result.
-    void charge(const JSONRequest& request, const Responder& respond) {
+    Task<Response> charge(JSONRequest request) {
         const ChargeCards wanted{sale_named(request), read_charges(request.object()),
                                  cards_.mode() == CardMode::live};
         require_cards(courier_);
-        const auto batch = std::make_shared<std::uint64_t>();
-        const auto render = [batch](const Outcome& outcome) -> Response {
-            if (outcome.code != OutcomeCode::accepted)
-                return answer_for(outcome, nullptr, 200, true);
-            *batch = outcome.index;
-            Response response = JSONResponse::rendered(202, "{}");
-            response.headers.set("Gavel-Index", std::to_string(outcome.index));
-            return response;
-        };
-        const SaleId id = wanted.sale_id;
-        const std::string only =
-            wanted.charges.size() == 1 ? name_of_account(wanted.charges.front().account) : "";
-        const Responder logged(
-            lifetime_.guard([=, this, until_us = courier_.deadline()](Response first) {
-                if (first.status != 202) return respond(std::move(first));
-                const auto answer_now = [=, this, headers = first.headers](const std::string&) {
-                    respond(with_headers(batch_answer(id, *batch), headers));
-                };
-                if (only.empty()) return answer_now("");
-                courier_.attend(id, only, false, until_us, lifetime_.guard(answer_now));
-            }));
-        submit_or_refuse(
-            [&](const Responder& then) { submitter_.submit(request, wanted, render, then); },
-            logged);
+        const std::int64_t deadline_us = courier_.deadline();
+        const Submitter::Submitted logged =
+            co_await submitter_.submit_for_outcome(request, wanted, render_accepted(202));
+        if (logged.response.status != 202) co_return logged.response;
+        if (wanted.charges.size() == 1) {
+            const std::string buyer = name_of_account(wanted.charges.front().account);
+            co_await courier_.attend(wanted.sale_id, buyer, false, deadline_us);
+        }
+        co_return with_headers(batch_answer(wanted.sale_id, logged.outcome.index),
+                               logged.response.headers);
     }
 
     // Builds the whole response at once, since a batch has at most limits::max_charges_of_request
     // rows.
     Response batch_answer(SaleId id, std::uint64_t batch) const {
-        ChargeList list(book(), people_, house_.ledgers().in_memory(), id, {.batch = batch});
+        ChargeList list(book(), people_, house_.ledgers().in_memory(), id,
+                        {.batch = batch, .names_batch = true});
         std::string body;
         for (Piece piece = Piece::more; piece == Piece::more;) {
             std::string part;
@@ -319,7 +305,6 @@ class ChargesHandler : public JSONRequestHandler {
             if (piece == Piece::lost) return JSONResponse::error(404, no_sale_message);
             body += part;
         }
-        body.insert(1, R"("batch":")" + std::to_string(batch) + R"(",)");
         return JSONResponse::rendered(202, std::move(body));
     }
 
@@ -341,7 +326,6 @@ class ChargesHandler : public JSONRequestHandler {
     People& people_;
     CardCourier& courier_;
     CardRequests cards_;
-    Lifetime lifetime_;
 };
 
 }  // namespace

@@ -1,4 +1,5 @@
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "services/auction/api/answers.h"
@@ -6,6 +7,7 @@
 #include "services/auction/api/cards/card_requests.h"
 #include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/api/written_object.h"
 #include "services/auction/book/billing/cards/saving.h"
 #include "services/contract/fields.h"
 
@@ -48,14 +50,13 @@ class SavedCardHandler : public JSONRequestHandler {
     }
 
     Response own_card(const CallingAccount& caller, bool is_result_unknown = false) const {
-        std::string body = "{";
-        JSONMembers members(body);
-        add_own_card(members, book(), caller, people_);
-        if (is_result_unknown) members.flag("result_unknown", true);
-        return JSONResponse::rendered(200, body + '}');
+        return object_response(200, [&](JSONObject& out) {
+            add_own_card(out, book(), caller, people_);
+            if (is_result_unknown) out.flag("result_unknown", true);
+        });
     }
 
-    void save(const JSONRequest& request, const Responder& respond) {
+    Task<Response> save(const JSONRequest& request) {
         const CallingAccount caller = account_in(request);
         const SaveCard wish{caller.number, cards_.return_url(request),
                             cards_.mode() == CardMode::live, caller.credential};
@@ -64,51 +65,48 @@ class SavedCardHandler : public JSONRequestHandler {
         const std::int64_t now_us = book().public_clock().at(house_.clock().now_us());
         if (const auto refusal =
                 refusal_to_save(wish, book().accounts(), book().billing().cards(), now_us)) {
-            return respond(answer_for({.code = *refusal}, nullptr, 200, true));
+            return ready(answer_for({.code = *refusal}, nullptr, 200, true));
         }
         const auto find = [this, wish](const Outcome&) {
             return book().billing().cards().page_for(wish);
         };
-        cards_.open_page(request, wish, {0, caller.name(), 200, find}, respond);
+        return cards_.open_page(request, wish, {0, caller.name(), 200, find});
     }
 
     // Called when the guest returns from a Stripe page, where she has saved a card or paid for her
     // held order. Responds after both have been checked with Stripe, or at the deadline.
-    void check(const JSONRequest& request, const Responder& respond) {
+    Task<Response> check(JSONRequest request) {
         const CallingAccount caller = account_in(request);
         const Checkout* const held =
             book().billing().cards().held_order_of(caller.number, book().accounts());
-        const auto open = std::make_shared<int>(held == nullptr ? 1 : 2);
         const std::int64_t deadline_us = courier_.deadline();
-        const auto answer = lifetime_.guard([=, this](const std::string&) {
-            if (--*open > 0) return;
-            const bool is_result_unknown = house_.scheduler().now_us() >= deadline_us;
-            respond(own_card(caller, is_result_unknown));
-        });
+        std::optional<Task<std::string>> order;
         if (held != nullptr) {
-            courier_.attend(held->start.sale_id, caller.name(), false, deadline_us, answer);
+            order = courier_.attend(held->start.sale_id, caller.name(), false, deadline_us);
         }
-        courier_.attend(0, caller.name(), false, deadline_us, answer);
+        co_await courier_.attend(0, caller.name(), false, deadline_us);
+        if (order) co_await *order;
+        const bool is_result_unknown = house_.scheduler().now_us() >= deadline_us;
+        co_return own_card(caller, is_result_unknown);
     }
 
-    void remove(const JSONRequest& request, const Responder& respond) {
+    Task<Response> remove(JSONRequest request) {
         const AccountNumber number = account_in(request).number;
-        if (book().accounts().cards().find(number) == nullptr) return respond(no_content());
-        const auto submit = [this, request, number, respond](bool is_bound) {
-            if (is_bound) {
-                throw HTTPError({409, "account_bound"},
-                                "you cannot remove your card while you are selling a lot, may "
-                                "still win one, owe money or have a credit, or for 30 days after a "
-                                "win. You can replace it, or end your consent");
-            }
-            const auto render = [](const Outcome& outcome) {
-                const bool is_accepted = outcome.code == OutcomeCode::accepted;
-                return is_accepted ? no_content() : answer_for(outcome, nullptr, 200, true);
-            };
-            submitter_.submit(request, RemoveCard{number}, render, respond);
+        if (book().accounts().cards().find(number) == nullptr) co_return no_content();
+        bool is_bound = has_recent_stake(book(), number);
+        if (!is_bound) is_bound = co_await has_open_business(house_, number);
+        if (is_bound) {
+            throw HTTPError({409, "account_bound"},
+                            "you cannot remove your card while you are selling a lot, may still "
+                            "win one, owe money or have a credit, or for 30 days after a win. You "
+                            "can replace it, or end your consent");
+        }
+        const Render render = [](const Outcome& outcome) {
+            const bool is_accepted = outcome.code == OutcomeCode::accepted;
+            return is_accepted ? no_content() : answer_for(outcome, nullptr, 200, true);
         };
-        if (has_recent_stake(book(), number)) return submit(true);
-        find_open_business(house_, number, respond, submit);
+        const RemoveCard removal{number};
+        co_return co_await submitter_.submit(request, removal, render);
     }
 
     void consent(const JSONRequest& request, const Responder& respond) {
@@ -130,7 +128,6 @@ class SavedCardHandler : public JSONRequestHandler {
     People& people_;
     CardCourier& courier_;
     CardRequests cards_;
-    Lifetime lifetime_;
 };
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -8,13 +9,14 @@
 #include "common/base/json_writer.h"
 #include "common/http/client/forwarding.h"
 #include "common/http/invalid_field.h"
-#include "common/runtime/lifetime.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/guests/guest_json.h"
 #include "services/auction/api/guests/people_search.h"
 #include "services/auction/api/guests/sale_bidders.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/seats/seat_view.h"
+#include "services/auction/api/written_object.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/guests/tickets.h"
 #include "services/contract/input.h"
@@ -57,12 +59,11 @@ class GuestsHandler : public JSONRequestHandler {
         bool has_all_accounts = false;
         bool has_only_waiting = false;
         std::vector<AccountNumber> found = {};
+        bool has_more = false;
         bool is_by_paddle = false;
         // The account whose own paddle was searched for, if that paddle is not valid in this sale.
         AccountNumber off_list = 0;
     };
-    using OnFailure = std::function<void(Response)>;
-    using WithLedger = std::function<void(const Sale&)>;
 
     const AuctionBook& book() const { return house_.live().book(); }
     const AccountTable& accounts() const { return book().accounts(); }
@@ -84,50 +85,30 @@ class GuestsHandler : public JSONRequestHandler {
 
     // ---- Reading --------------------------------------------------------------------------------
 
-    // NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
-    // If the ledger is archived, `then` receives a copy of the sale without its lots and guests.
-    void with_ledger(SaleId id, const OnFailure& fail, const WithLedger& then) {
-        house_.ledgers().read(id, [id, fail, then](const SalesWithLedgers* sales) {
-            if (sales == nullptr) return fail(archive_unavailable());
-            const Sale* const sale = sales->find(id);
-            if (sale == nullptr) return fail(JSONResponse::error(404, no_sale_message));
-            then(*sale);
-        });
+    // Like read_sale(), and `bidders_` then also knows the bidders of the sale's archived lots.
+    // Throws HTTPError.
+    Task<LedgerRead> read_with_bidders(SaleId id) {
+        while (true) {
+            LedgerRead read = co_await read_sale(house_, id);
+            if (!bidders_.needs_archive(book(), read.sale().id)) co_return read;
+            co_await bidders_.read_archive(&house_, id);
+        }
     }
 
-    // Like with_ledger(), and `bidders_` then also knows the bidders of the sale's archived lots.
-    void with_bidders(SaleId id, const OnFailure& fail, const WithLedger& then) {
-        with_ledger(id, fail, [=, this](const Sale& with_parties) {
-            if (!bidders_.needs_archive(book(), id)) return then(with_parties);
-            bidders_.read_archive(house_, id, [=, this](bool is_complete) {
-                if (!is_complete) return fail(archive_unavailable());
-                with_bidders(id, fail, then);
-            });
-        });
-    }
-    // NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
-
-    void list_guests(const JSONRequest& request, const Responder& respond) {
+    Task<Response> list_guests(JSONRequest request) {
         require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
-        const auto page = std::make_shared<Page>(read_page(request));
-        people_.when_complete(lifetime_.guard([this, page, respond](bool is_complete) {
-            if (!is_complete) return respond(JSONResponse::error(people_are_missing()));
-            with_bidders(page->sale_id, respond,
-                         [=, this](const Sale& sale) { begin_search(page, sale, respond); });
-        }));
-    }
-
-    void begin_search(const std::shared_ptr<Page>& page, const Sale& with_parties,
-                      const Responder& respond) {
-        page->bidders = bidders_.all(book(), with_parties);
-        if (page->paddle) {
-            note_paddle(*page, *page->paddle);
-            if (page->is_by_paddle || !page->query) {
-                return respond(answer(*page, with_parties, false));
-            }
+        Page page = read_page(request);
+        co_await people_.require_complete();
+        LedgerRead read = co_await read_with_bidders(page.sale_id);
+        page.bidders = bidders_.all(book(), read.sale());
+        if (page.paddle) {
+            note_paddle(page, *page.paddle);
+            if (page.is_by_paddle || !page.query) co_return answer(page, read.sale());
         }
         texts_.forget_deleted(accounts());
-        search(page, respond);
+        while (!search_some(page)) co_await next_turn(house_.scheduler());
+        read = co_await read_sale(house_, page.sale_id);
+        co_return answer(page, read.sale());
     }
 
     static Page read_page(const JSONRequest& request) {
@@ -185,40 +166,34 @@ class GuestsHandler : public JSONRequestHandler {
         return !page.query || texts_.matches(*page.query, sale, accounts(), number, reads);
     }
 
-    void search(const std::shared_ptr<Page>& page, const Responder& respond) {
-        const Sale* const sale = book().sales().find(page->sale_id);
-        if (sale == nullptr) return respond(JSONResponse::error(404, no_sale_message));
+    // Returns false if it needs another turn.
+    bool search_some(Page& page) {
+        const Sale* const sale = book().sales().find(page.sale_id);
+        if (sale == nullptr) throw HTTPError(404, no_sale_message);
         std::size_t reads = 0;
         for (std::size_t count = 0; count < compared_in_turn && reads < read_in_turn; ++count) {
-            const AccountNumber number = next_candidate(*sale, *page);
-            const bool fits = number != 0 && belongs_on(*page, *sale, number, reads);
-            if (number == 0 || (fits && page->found.size() == page->size)) {
-                return with_ledger(sale->id, respond, [=, this](const Sale& with_parties) {
-                    respond(answer(*page, with_parties, fits));
-                });
+            const AccountNumber number = next_candidate(*sale, page);
+            if (number == 0) return true;
+            if (belongs_on(page, *sale, number, reads)) {
+                page.has_more = page.found.size() == page.size;
+                if (page.has_more) return true;
+                page.found.push_back(number);
             }
-            if (fits) page->found.push_back(number);
-            page->last = number;
+            page.last = number;
         }
-        house_.scheduler().post(lifetime_.guard([this, page, respond] { search(page, respond); }));
+        return false;
     }
 
-    std::string guests_json(const Sale& with_parties, const Seating& seating,
-                            const std::vector<AccountNumber>& numbers,
-                            const std::set<AccountNumber>& bidders) const {
-        const Sale& sale = *book().sales().find(with_parties.id);
-        std::string list;
-        for (const AccountNumber number : numbers) {
-            const bool is_deleted = accounts().find(number)->state == AccountState::deleted;
-            append_guest(list, sale, accounts(), number,
-                         is_deleted ? nlohmann::json::object() : people_.of(number),
-                         bidders.contains(number), tickets_of(with_parties, accounts(), number),
-                         seating);
-        }
-        return list;
+    void append_entry(std::string& out, const Sale& with_parties, const Seating& seating,
+                      AccountNumber number, const std::set<AccountNumber>& bidders) const {
+        const bool is_deleted = accounts().find(number)->state == AccountState::deleted;
+        append_guest(out, *book().sales().find(with_parties.id), accounts(), number,
+                     is_deleted ? nlohmann::json::object() : people_.of(number),
+                     bidders.contains(number), tickets_of(with_parties, accounts(), number),
+                     seating);
     }
 
-    Response answer(const Page& page, const Sale& with_parties, bool has_more) const {
+    Response answer(const Page& page, const Sale& with_parties) const {
         const Sale& sale = *book().sales().find(page.sale_id);
         std::size_t guests = page.bidders.size();
         std::size_t checked_in = 0;
@@ -230,50 +205,50 @@ class GuestsHandler : public JSONRequestHandler {
             {"guests", guests}, {"checked_in", checked_in}, {"with_bids", page.bidders.size()}};
         const Seating seating(with_parties, sale.guests, accounts());
         if (!seating.all().empty()) counts.update(head_count_json(seating));
-        std::string body = "{";
-        JSONMembers members(body);
-        members.begin("guests") +=
-            '[' + guests_json(with_parties, seating, page.found, page.bidders) + ']';
-        const std::string next = has_more ? std::to_string(page.found.back()) : "null";
-        members.begin("next") += next;
-        members.begin("counts") += json_text(counts);
-        if (page.is_by_paddle) members.flag("by_paddle", true);
-        if (page.off_list != house_account) {
-            members.begin("off_list") +=
-                guests_json(with_parties, seating, {page.off_list}, page.bidders);
-        }
-        Response response = JSONResponse::rendered(200, body + '}');
-        if (has_more) response.headers.set(next_header, next);
+        const std::string next = page.has_more ? std::to_string(page.found.back()) : "null";
+        Response response = object_response(200, [&](JSONObject& out) {
+            {
+                JSONList list = out.list("guests");
+                for (const AccountNumber number : page.found) {
+                    append_entry(list.next(), with_parties, seating, number, page.bidders);
+                }
+            }
+            out.begin("next") += next;
+            out.begin("counts") += json_text(counts);
+            if (page.is_by_paddle) out.flag("by_paddle", true);
+            if (page.off_list != house_account) {
+                append_entry(out.begin("off_list"), with_parties, seating, page.off_list,
+                             page.bidders);
+            }
+        });
+        if (page.has_more) response.headers.set(next_header, next);
         return response;
     }
 
     // The staff can read all paddles. A guest can read only her own, and those of bidders who
     // appear in public.
-    void list_paddles(const JSONRequest& request, const Responder& respond) {
+    Task<Response> list_paddles(JSONRequest request) {
         const CallingAccount caller = caller_or_nobody(request);
         const std::vector<AccountNumber> wanted =
             read_accounts_query(request, "accounts", "accounts must be numbers, as in 42,57");
-        const auto may_see = [this, caller](const Sale& with_parties, AccountNumber number) {
+        const SaleId id = sale_named(request);
+        LedgerRead read = co_await read_sale(house_, id);
+        const auto may_see = [&](AccountNumber number) {
             const AccountNumber holder = accounts().holder_of(number);
             return is_active_staff(caller) || holder == caller.number ||
-                   bidders_.is_public(book(), with_parties, holder);
-        };
-        const auto send = [=, this](const Sale& with_parties) {
-            const Sale* const sale = book().sales().find(with_parties.id);
-            nlohmann::json paddles = nlohmann::json::object();
-            for (const AccountNumber number : wanted) {
-                if (!may_see(with_parties, number)) continue;
-                const std::string paddle = paddle_in(sale, accounts(), number);
-                if (!paddle.empty()) paddles[std::to_string(number)] = paddle;
-            }
-            respond(JSONResponse(200, {{"paddles", std::move(paddles)}}));
+                   bidders_.is_public(book(), read.sale(), holder);
         };
         // Most requests are about known bidders, and need no scan of the lots.
-        with_ledger(sale_named(request), respond, [=, this](const Sale& with_parties) {
-            const auto is_known = [&](AccountNumber one) { return may_see(with_parties, one); };
-            if (std::all_of(wanted.begin(), wanted.end(), is_known)) return send(with_parties);
-            with_bidders(with_parties.id, respond, send);
-        });
+        if (!std::ranges::all_of(wanted, may_see)) read = co_await read_with_bidders(id);
+        const Sale* const sale = book().sales().find(read.sale().id);
+        nlohmann::json paddles = nlohmann::json::object();
+        for (const AccountNumber number : wanted) {
+            if (!may_see(number)) continue;
+            const std::string paddle = paddle_in(sale, accounts(), number);
+            if (!paddle.empty()) paddles[std::to_string(number)] = paddle;
+        }
+        const nlohmann::json body{{"paddles", std::move(paddles)}};
+        co_return JSONResponse(200, body);
     }
 
     // ---- Writing --------------------------------------------------------------------------------
@@ -291,55 +266,42 @@ class GuestsHandler : public JSONRequestHandler {
             "paddle " + *clash->paddle + " belongs to another guest", {409, "paddle_taken"}));
     }
 
-    void change_guests(const JSONRequest& request, const Responder& respond) {
+    Task<Response> change_guests(JSONRequest request) {
         require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
         const ChangeGuests wanted{sale_named(request), read_guest_changes(request.object())};
-        const auto render = [this, wanted](const Outcome& outcome) -> Response {
+        const Render render = [this, wanted](const Outcome& outcome) {
             if (outcome.code != OutcomeCode::accepted) return refusal(outcome, wanted);
-            Response response = JSONResponse::rendered(200, "");
-            response.headers.set("Gavel-Index", std::to_string(outcome.index));
-            return response;
+            return render_accepted(200)(outcome);
         };
-        const Responder finish(lifetime_.guard([this, wanted, respond](Response response) {
-            if (response.status != 200) return respond(std::move(response));
-            send_entries(wanted, std::make_shared<Response>(std::move(response)), respond);
-        }));
+        Response response = co_await submitter_.submit(request, wanted, render);
+        if (response.status != 200) co_return response;
         try {
-            submitter_.submit(request, wanted, render, finish);
-        } catch (const HTTPError& error) {
-            finish(JSONResponse::error(error));
+            const LedgerRead read = co_await read_with_bidders(wanted.sale_id);
+            response.body = changed_entries(wanted, read.sale());
+        } catch (const HTTPError&) {
+            // The change has been made, so if the archive cannot be read, the entries are sent with
+            // what the book knows.
+            const Sale* const sale = book().sales().find(wanted.sale_id);
+            if (sale == nullptr) throw;
+            response.body = changed_entries(wanted, *sale);
         }
+        co_return response;
     }
 
-    // Sends the changed entries as the body of `accepted`. The change has been made, so if the
-    // archive cannot be read, they are sent with what the book knows.
-    void send_entries(const ChangeGuests& made, const std::shared_ptr<Response>& accepted,
-                      const Responder& respond) {
-        std::vector<AccountNumber> numbers;
-        for (const auto& change : made.changes) numbers.push_back(change.account);
-        const auto send = [=, this](const Sale& sale) {
-            const Seating seating(sale, book().sales().find(sale.id)->guests, accounts());
-            accepted->body = R"({"guests":[)" +
-                             guests_json(sale, seating, numbers, bidders_.all(book(), sale)) + "]}";
-            respond(std::move(*accepted));
-        };
-        const auto send_from_book = [this, id = made.sale_id, send, respond](Response failure) {
-            const Sale* const sale = book().sales().find(id);
-            if (sale == nullptr) return respond(std::move(failure));
-            send(*sale);
-        };
-        with_bidders(made.sale_id, send_from_book, send);
+    std::string changed_entries(const ChangeGuests& made, const Sale& sale) {
+        const Seating seating(sale, book().sales().find(sale.id)->guests, accounts());
+        const std::set<AccountNumber> bidders = bidders_.all(book(), sale);
+        return written_object([&](JSONObject& out) {
+            JSONList list = out.list("guests");
+            for (const auto& change : made.changes) {
+                append_entry(list.next(), sale, seating, change.account, bidders);
+            }
+        });
     }
 
     void remove_guest(const JSONRequest& request, const Responder& respond) {
         const AccountNumber number = parse_account(request.path_parameter("account")).value_or(0);
-        const auto render = [](const Outcome& outcome) {
-            if (outcome.code != OutcomeCode::accepted)
-                return answer_for(outcome, nullptr, 200, true);
-            Response response = no_content();
-            response.headers.set("Gavel-Index", std::to_string(outcome.index));
-            return response;
-        };
+        const Render render = render_accepted([](const Outcome&) { return no_content(); });
         submitter_.submit(request,
                           ChangeGuests{sale_named(request), {{.account = number, .removes = true}}},
                           render, respond);
@@ -350,7 +312,6 @@ class GuestsHandler : public JSONRequestHandler {
     People& people_;
     PeopleSearch texts_;
     SaleBidders bidders_;
-    Lifetime lifetime_;
 };
 
 }  // namespace

@@ -1,8 +1,7 @@
 #include <memory>
 
-#include "common/runtime/lifetime.h"
-#include "services/auction/api/answers.h"
 #include "services/auction/api/guests/open_work.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/contract/input.h"
 
@@ -20,7 +19,7 @@ class OpenWorkHandler : public JSONRequestHandler {
   private:
     const AuctionBook& book() const { return house_.live().book(); }
 
-    void read_open_work(const JSONRequest& request, const Responder& respond) {
+    Task<Response> read_open_work(const JSONRequest& request) {
         const AccountTable& accounts = book().accounts();
         const CallingAccount caller =
             find_account(request.caller(), accounts, house_.clock().now_us());
@@ -31,25 +30,23 @@ class OpenWorkHandler : public JSONRequestHandler {
         if (only && (*only == house_account || accounts.find(*only) == nullptr)) {
             throw HTTPError(404, "there is no such account");
         }
-        collect(parse_id(request.path_parameter("sale_id")).value_or(0),
-                std::make_shared<OpenWork>(accounts.holder_of(only.value_or(0))), respond);
+        return collect(parse_id(request.path_parameter("sale_id")).value_or(0),
+                       accounts.holder_of(only.value_or(0)));
     }
 
-    void collect(SaleId id, const std::shared_ptr<OpenWork>& work, const Responder& respond) {
-        house_.ledgers().read(id, [=, this](const SalesWithLedgers* sales) {
-            if (sales == nullptr) return respond(archive_unavailable());
-            const Sale* const sale = sales->find(id);
-            if (sale == nullptr) return respond(JSONResponse::error(404, no_sale_message));
-            if (!work->read_more_parties(*sale)) {
+    Task<Response> collect(SaleId id, AccountNumber only) {
+        OpenWork work(only);
+        while (true) {
+            const LedgerRead read = co_await read_sale(house_, id);
+            if (!work.read_more_parties(read.sale())) {
                 const std::int64_t now_us = house_.clock().now_us();
-                return respond(JSONResponse::rendered(200, work->finish(book(), *sale, now_us)));
+                co_return JSONResponse::rendered(200, work.finish(book(), read.sale(), now_us));
             }
-            house_.scheduler().post(lifetime_.guard([=, this] { collect(id, work, respond); }));
-        });
+            co_await next_turn(house_.scheduler());
+        }
     }
 
     AuctionHouse& house_;
-    Lifetime lifetime_;
 };
 
 }  // namespace

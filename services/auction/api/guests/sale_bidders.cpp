@@ -4,7 +4,8 @@
 #include <memory>
 #include <vector>
 
-#include "services/auction/api/auction_list.h"
+#include "services/auction/api/answers.h"
+#include "services/auction/api/house_tasks.h"
 
 namespace gavel::auction {
 namespace {
@@ -47,24 +48,21 @@ bool SaleBidders::needs_archive(const AuctionBook& book, SaleId id) {
     return !read_new_bids(book, id).unread.empty();
 }
 
-void SaleBidders::read_archive(AuctionHouse& house, SaleId id,
-                               const std::function<void(bool)>& then) {
-    const std::vector<AuctionId> lots = read_new_bids(house.live().book(), id).unread;
+Task<> SaleBidders::read_archive(AuctionHouse* house, SaleId id) {
+    const std::vector<AuctionId> lots = read_new_bids(house->live().book(), id).unread;
     const auto found = std::make_shared<std::set<AccountNumber>>();
     const auto note = [found](const Auction& lot) {
         for (const Bid& bid : lot.bids) found->insert(account_named(bid.bidder));
     };
-    const auto keep = [this, &house, id, lots, found, then](bool is_complete) {
-        const AuctionBook& book = house.live().book();
-        if (!is_complete || book.sales().find(id) == nullptr) return then(is_complete);
-        Known& known = read_new_bids(book, id);
-        known.bidders.merge(*found);
-        known.read_from_archive.insert(lots.begin(), lots.end());
-        std::erase_if(known.unread,
-                      [&known](AuctionId lot) { return known.read_from_archive.contains(lot); });
-        then(true);
-    };
-    visit_archived(house, lots, note, lifetime_.guard(keep));
+    const bool is_complete = co_await visit_archived_lots(*house, lots, note);
+    if (!is_complete) throw HTTPError(archive_unavailable());
+    const AuctionBook& book = house->live().book();
+    if (book.sales().find(id) == nullptr) co_return;
+    Known& known = read_new_bids(book, id);
+    known.bidders.merge(*found);
+    known.read_from_archive.insert(lots.begin(), lots.end());
+    std::erase_if(known.unread,
+                  [&known](AuctionId lot) { return known.read_from_archive.contains(lot); });
 }
 
 // Every phone in the room asks about each new bidder. To keep that cheap, the cached bidders are

@@ -2,14 +2,13 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <set>
 #include <unordered_map>
 #include <unordered_set>
 #include <vector>
 
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/auction/house/auction_house.h"
 
 namespace gavel::auction {
@@ -21,8 +20,8 @@ class SaleBidders {
   public:
     // True if the sale has archived lots whose bidders are not known yet.
     bool needs_archive(const AuctionBook& book, SaleId id);
-    // Reads those lots, and calls `then`, with false if the archive cannot be read now.
-    void read_archive(AuctionHouse& house, SaleId id, const std::function<void(bool)>& then);
+    // Reads those lots. Throws HTTPError 503 if the archive cannot be read now.
+    Task<> read_archive(AuctionHouse* house, SaleId id);
 
     // The sale must have its ledger. While it needs_archive(), some bidders can be missing.
     //
@@ -45,7 +44,6 @@ class SaleBidders {
 
     std::map<SaleId, Known> sales_;
     std::uint64_t uses_ = 0;
-    Lifetime lifetime_;
 };
 
 }  // namespace gavel::auction

@@ -1,12 +1,10 @@
 #include <array>
-#include <functional>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "common/base/json.h"
-#include "common/runtime/lifetime.h"
-#include "services/auction/api/answers.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/mails/handlers.h"
 #include "services/auction/api/submitter.h"
 #include "services/auction/attachments/people.h"
@@ -59,15 +57,7 @@ class AnnouncementsHandler : public JSONRequestHandler {
     }
 
   private:
-    // A request whose recipients are being counted. That comes before the command, so that no
-    // request fails after its mails were queued.
     struct Tally {
-        JSONRequest request;
-        Responder respond;
-        SendAnnouncement wanted;
-        bool is_preview = false;
-        Addressees uncounted = {};
-        nlohmann::json obstacle = nullptr;
         std::size_t reached = 0;
         std::size_t without_address = 0;
         std::size_t unsubscribed = 0;
@@ -75,82 +65,56 @@ class AnnouncementsHandler : public JSONRequestHandler {
 
     const AuctionBook& book() const { return house_.live().book(); }
 
-    void announce(const JSONRequest& request, const Responder& respond) {
-        const SubmitError missing = house_.not_caught_up();
-        if (missing != SubmitError::none) return respond(answer_for(missing));
+    // The recipients are counted before the command, so that no request fails after its mails were
+    // queued.
+    Task<Response> announce(JSONRequest request) {
+        require_caught_up(house_);
         require(AccessMode::accounts, Right::operate,
                 find_account(request.caller(), book().accounts(), house_.clock().now_us()),
                 Relation::nobody);
         const auto preview = Fields(request.object()).find("preview");
         const bool is_preview = preview && preview->flag();
-        const auto tally = std::make_shared<Tally>(
-            Tally{request, respond, read_announcement_request(request, is_preview), is_preview});
-        people_.when_complete(lifetime_.guard([this, tally](bool is_complete) {
-            if (!is_complete) return tally->respond(JSONResponse::error(people_are_missing()));
-            house_.ledgers().read(tally->wanted.sale_id,
-                                  std::bind_front(&AnnouncementsHandler::begin_count, this, tally));
-        }));
-    }
-
-    void begin_count(const std::shared_ptr<Tally>& tally, const SalesWithLedgers* sales) {
-        if (sales == nullptr) return tally->respond(archive_unavailable());
-        const Sale* const sale = book().sales().find(tally->wanted.sale_id);
-        const Sale* const with_ledger = sales->find(tally->wanted.sale_id);
-        if (sale == nullptr || with_ledger == nullptr) {
-            return tally->respond(JSONResponse::error(404, no_sale_message));
-        }
-        tally->obstacle = obstacle_to_mails(*sale, book().settings());
-        tally->uncounted =
-            addressees_of(*with_ledger, sale->guests, book().accounts(), tally->wanted.to);
-        count_more(tally);
-    }
-
-    // Reads a few records in each turn of the event loop, so that bids do not wait for all.
-    void count_more(const std::shared_ptr<Tally>& tally) {
-        constexpr int records_in_turn = 200;
-        for (int i = 0; i < records_in_turn; ++i) {
-            const bool has_ticket = !tally->uncounted.ticket_holders.empty();
-            auto& left =
-                has_ticket ? tally->uncounted.ticket_holders : tally->uncounted.other_guests;
-            if (left.empty()) return finish(*tally);
-            const nlohmann::json person = people_.joined(left.extract(left.begin()).value());
-            if (text_member(person, "email").empty()) {
-                ++tally->without_address;
-            } else if (!has_ticket && person.value("quiet", false)) {
-                ++tally->unsubscribed;
-            } else {
-                ++tally->reached;
-            }
-        }
-        house_.scheduler().post(lifetime_.guard([this, tally] { count_more(tally); }));
-    }
-
-    void finish(const Tally& tally) {
+        const SendAnnouncement wanted = read_announcement_request(request, is_preview);
+        co_await people_.require_complete();
+        const LedgerRead read = co_await read_sale(house_, wanted.sale_id);
+        const Sale& with_ledger = read.sale();
+        const Sale& sale = *book().sales().find(wanted.sale_id);
+        const nlohmann::json obstacle = obstacle_to_mails(sale, book().settings());
+        const Tally tally =
+            co_await count(addressees_of(with_ledger, sale.guests, book().accounts(), wanted.to));
         const nlohmann::json reach{{"count", tally.reached},
                                    {"without_address", tally.without_address},
                                    {"unsubscribed", tally.unsubscribed},
-                                   {"queued", !tally.is_preview && tally.obstacle.is_null()},
-                                   {"obstacle", tally.obstacle}};
-        if (tally.is_preview) return tally.respond(JSONResponse(200, reach));
-        const auto render = [reach](const Outcome& outcome) -> Response {
-            if (outcome.code != OutcomeCode::accepted) {
-                return answer_for(outcome, nullptr, 200, true);
+                                   {"queued", !is_preview && obstacle.is_null()},
+                                   {"obstacle", obstacle}};
+        if (is_preview) co_return JSONResponse(200, reach);
+        const Render render = [reach](const Outcome&) { return JSONResponse(200, reach); };
+        co_return co_await submitter_.submit(request, wanted, render_accepted(render));
+    }
+
+    // Reads a few records in each turn of the event loop, so that bids do not wait for all.
+    Task<Tally> count(Addressees uncounted) {
+        constexpr std::size_t records_in_turn = 200;
+        Tally tally;
+        for (std::size_t records = 1;; ++records) {
+            const bool has_ticket = !uncounted.ticket_holders.empty();
+            auto& left = has_ticket ? uncounted.ticket_holders : uncounted.other_guests;
+            if (left.empty()) co_return tally;
+            const nlohmann::json person = people_.joined(left.extract(left.begin()).value());
+            if (text_member(person, "email").empty()) {
+                ++tally.without_address;
+            } else if (!has_ticket && person.value("quiet", false)) {
+                ++tally.unsubscribed;
+            } else {
+                ++tally.reached;
             }
-            Response response = JSONResponse::rendered(200, json_text(reach));
-            response.headers.set("Gavel-Index", std::to_string(outcome.index));
-            return response;
-        };
-        try {
-            submitter_.submit(tally.request, tally.wanted, render, tally.respond);
-        } catch (const HTTPError& error) {
-            tally.respond(JSONResponse::error(error));
+            if (records % records_in_turn == 0) co_await next_turn(house_.scheduler());
         }
     }
 
     AuctionHouse& house_;
     Submitter& submitter_;
     People& people_;
-    Lifetime lifetime_;
 };
 
 }  // namespace

@@ -3,7 +3,7 @@
 #include <utility>
 #include <vector>
 
-#include "services/auction/api/answers.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/mails/handlers.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/purchases.h"
@@ -108,7 +108,7 @@ class MailFactsHandler : public JSONRequestHandler {
     }
 
   private:
-    void read_facts(const JSONRequest& request, const Responder& respond) {
+    Task<Response> read_facts(JSONRequest request) {
         require_from_service(request);
         const auto number = [&request](const char* name, std::uint64_t most) {
             return request.query_number(name, most).value_or(0);
@@ -119,14 +119,10 @@ class MailFactsHandler : public JSONRequestHandler {
         notice.recipient = name_of_account(number("account", limits::max_accounts));
         notice.number = number("number", INT64_MAX);
         notice.amount.units = static_cast<std::int64_t>(number("units", INT64_MAX));
-        house_.ledgers().read(notice.sale_id, [=, this](const SalesWithLedgers* sales) {
-            if (sales == nullptr) return respond(archive_unavailable());
-            const Sale* const sale = sales->find(notice.sale_id);
-            if (sale == nullptr) return respond(JSONResponse::error(404, no_sale_message));
-            const json facts = facts_for_mail(house_.live().book(), *sale, notice);
-            if (facts.is_null()) return respond(JSONResponse::error(404, "no such mail is due"));
-            respond(JSONResponse(200, facts));
-        });
+        const LedgerRead read = co_await read_sale(house_, notice.sale_id);
+        const json facts = facts_for_mail(house_.live().book(), read.sale(), notice);
+        if (facts.is_null()) throw HTTPError(404, "no such mail is due");
+        co_return JSONResponse(200, facts);
     }
 
     AuctionHouse& house_;

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <numeric>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -16,7 +17,9 @@
 #include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/guests/deletion_warning.h"
 #include "services/auction/api/guests/guest_json.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/api/written_object.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/json/account_fields.h"
 #include "services/auction/json/house_profile.h"
@@ -35,12 +38,6 @@ constexpr std::int64_t us_in_second = 1'000'000;
 
 // ---- Fields of requests -------------------------------------------------------------------------
 
-// Null when the member is missing or null.
-const json* find_member(const json& object, const char* name) {
-    const auto found = object.find(name);
-    return found == object.end() || found->is_null() ? nullptr : &*found;
-}
-
 Digest read_digest(const json& value, const char* name) {
     const auto digest = digest_from_hex(value.is_string() ? value.get<std::string>() : "");
     if (!digest) throw bad_request(std::string(name) + " must be a SHA-256 of 64 hex digits");
@@ -54,49 +51,47 @@ Digest digest_member(const json& object, const char* name) {
 // A whole number from 1 to `most`.
 std::int64_t read_count(const json& object, const char* name, std::int64_t most,
                         std::int64_t otherwise) {
-    const json* const value = find_member(object, name);
-    if (value == nullptr) return otherwise;
-    const bool fits = value->is_number_integer() && *value >= 1 && *value <= most;
-    if (!fits)
-        throw invalid_field(name, std::string(name) + " must be from 1 to " + std::to_string(most));
-    return value->get<std::int64_t>();
+    const auto field = Fields(object).find(name);
+    if (!field) return otherwise;
+    if (field->value.is_number_integer() && field->value >= 1 && field->value <= most) {
+        return field->value.get<std::int64_t>();
+    }
+    throw field->refusal(field->name + " must be from 1 to " + std::to_string(most));
 }
 
 std::int64_t read_lifetime_us(const json& object, std::int64_t most_seconds) {
     return read_count(object, "lifetime_s", most_seconds, most_seconds) * us_in_second;
 }
 
+// Unlike Field::named(), this has the same error for a value that is not a text.
 template <class Value>
-Value read_named(const json& value, std::optional<Value> (*parse)(std::string_view),
-                 const char* name, const char* error) {
-    const auto known = parse(value.is_string() ? value.get<std::string>() : "");
-    if (!known) throw invalid_field(name, error);
-    return *known;
+Value read_named(const Field& field, std::optional<Value> (*parse)(std::string_view),
+                 const char* error) {
+    if (!field.value.is_string()) throw field.refusal(error);
+    return field.named(parse, error);
 }
 
-Role read_role(const json& value) {
-    return read_named(value, &parse_role, "role",
+Role read_role(const Field& field) {
+    return read_named(field, &parse_role,
                       "role must be bidder, seller, clerk, auditor or operator");
 }
 
 AccountRights read_rights(const json& object) {
-    const json* const role = find_member(object, "role");
-    return {role == nullptr ? Role::bidder : read_role(*role),
+    const auto role = Fields(object).find("role");
+    return {role ? read_role(*role) : Role::bidder,
             read_limit_units(object.value("limit", json()))};
 }
 
 // `paddle` for one account, or `paddles`.
 std::vector<std::string> read_paddles(const json& object, std::size_t count) {
-    const json* const one = find_member(object, "paddle");
-    const json* const list = find_member(object, "paddles");
-    if (one == nullptr && list == nullptr) return {};
-    if (list == nullptr && count == 1) return {read_paddle(*one)};
-    if (one != nullptr || !list->is_array() || list->size() != count) {
-        throw invalid_field(one != nullptr ? "paddle" : "paddles",
-                            "give paddle for one account, or paddles with one for each");
-    }
+    const auto one = Fields(object).find("paddle");
+    const auto list = Fields(object).find("paddles");
+    if (!one && !list) return {};
+    if (!list && count == 1) return {read_paddle(one->value)};
+    const std::string error = "give paddle for one account, or paddles with one for each";
+    if (one) throw one->refusal(error);
     std::vector<std::string> paddles;
-    for (const json& value : *list) {
+    for (const json& value : list->list(count, count, error)) {
         paddles.push_back(read_paddle(value, entry_path("paddles", paddles.size())));
     }
     return paddles;
@@ -207,17 +202,15 @@ class AccountsHandler : public JSONRequestHandler {
 
     const AuctionBook& book() const { return house_.live().book(); }
 
-    // Appends the members of the account's JSON object, without its braces and its number.
-    void append_members(std::string& out, AccountNumber number, Role role,
-                        const Commitments& sums) const {
+    // Adds the members of the account's JSON object, except its number.
+    void add_members(JSONMembers& members, AccountNumber number, Role role,
+                     const Commitments& sums) const {
         const Account& account = *accounts().find(number);
-        JSONMembers members(out);
         members.text("role", to_string(role));
         members.text("state", to_string(account.state));
         append_limit(members, account.rights.limit_units);
         members.money("committed", {sums.without_sales()});
-        const std::string paddle = accounts().paddle_of(number);
-        members.begin("paddle") += paddle.empty() ? "null" : json_text(json(paddle));
+        members.text_or_null("paddle", accounts().paddle_of(number));
         if (accounts().is_merged(number)) {
             members.begin("merged_into") += std::to_string(accounts().holder_of(number));
         } else if (const auto merged = accounts().merged_of(number); !merged.empty()) {
@@ -227,59 +220,70 @@ class AccountsHandler : public JSONRequestHandler {
             return sum.scope != unknown_currency && sum.scope != scope_of_currency("");
         };
         if (std::none_of(sums.sums().begin(), sums.sums().end(), says_more)) return;
-        std::string& list = members.begin("commitments");
-        list += '[';
+        JSONList list = members.list("commitments");
         for (const auto& [scope, units] : sums.sums()) {
-            JSONObject sum(list);
+            JSONObject sum = list.object();
             if (is_sale(scope)) sum.text("sale_id", std::to_string(scope));
             if (!is_sale(scope) && scope != unknown_currency)
                 sum.text("currency", currency_of_scope(scope));
             sum.money("committed", {units});
         }
-        list += ']';
     }
 
-    // The accounts as JSON objects with commas between them. Only the reader's own sum has maximums
-    // and sealed bids. REQUIRES: they exist, and ascend
-    std::string accounts_json(const std::vector<AccountNumber>& numbers,
-                              AccountNumber reader) const {
+    // Only the reader's own sum has maximums and sealed bids.
+    void add_account(JSONMembers& out, AccountNumber number, AccountNumber reader,
+                     const Commitments& public_sums) const {
+        out.begin("number") += std::to_string(number);
+        add_members(out, number, accounts().find(number)->rights.role,
+                    number == reader ? accounts().commitments(number) : public_sums);
+    }
+
+    // The members of one account's object, without its braces.
+    std::string account_members(AccountNumber number, AccountNumber reader) const {
+        std::string text;
+        JSONMembers members(text);
+        add_account(members, number, reader,
+                    number == reader ? Commitments() : book().public_commitments({number}).front());
+        return text;
+    }
+
+    Response account_response(AccountNumber number, AccountNumber reader) const {
+        return object_response(
+            200, [&](JSONObject& out) { out.members(account_members(number, reader)); });
+    }
+
+    // Adds the list `accounts`. REQUIRES: they exist, and ascend
+    void add_accounts(JSONMembers& out, const std::vector<AccountNumber>& numbers,
+                      AccountNumber reader) const {
         const bool is_own = numbers == std::vector{reader};
-        const auto sums = is_own ? std::vector<Commitments>() : book().public_commitments(numbers);
-        std::string list;
+        const auto sums = is_own ? std::vector<Commitments>(1) : book().public_commitments(numbers);
+        JSONList list = out.list("accounts");
         for (std::size_t i = 0; i < numbers.size(); ++i) {
-            const AccountNumber number = numbers[i];
-            list += (i == 0 ? R"({"number":)" : R"(,{"number":)") + std::to_string(number) + ',';
-            append_members(list, number, accounts().find(number)->rights.role,
-                           number == reader ? accounts().commitments(number) : sums[i]);
-            list += '}';
+            JSONObject account = list.object();
+            add_account(account, numbers[i], reader, sums[i]);
         }
-        return list;
+    }
+
+    void append_caller(std::string& body, const CallingAccount& caller) const {
+        JSONObject out(body);
+        out.text("access", submitter_.mode() == AccessMode::open ? "open" : "accounts");
+        if (!caller.role) return out.null("account");
+        const Account& account = *accounts().find(caller.number);
+        out.begin("account") += std::to_string(caller.number);
+        add_members(out, caller.number, *caller.role, accounts().commitments(caller.number));
+        append_own_entries(body, book(), caller.number);
+        add_own_card(out, book(), caller, people_);
+        if (caller.is_from_code) out.flag("from_code", true);
+        if (caller.has_token) out.flag("has_token", true);
+        if (account.is_consignor) out.flag("is_consignor", true);
+        if (caller.role != account.rights.role) out.flag("for_bidding", true);
     }
 
     Response get_caller(const JSONRequest& request) {
         const CallingAccount caller = caller_of(request);
-        std::string body = submitter_.mode() == AccessMode::open
-                               ? R"({"access":"open","account":)"
-                               : R"({"access":"accounts","account":)";
-        if (caller.role) {
-            body += std::to_string(caller.number) + ',';
-            append_members(body, caller.number, *caller.role,
-                           accounts().commitments(caller.number));
-            append_own_entries(body, book(), caller.number);
-            std::string card;
-            JSONMembers of_card(card);
-            add_own_card(of_card, book(), caller, people_);
-            if (!card.empty()) body += ',' + card;
-            if (caller.is_from_code) body += R"(,"from_code":true)";
-            if (caller.has_token) body += R"(,"has_token":true)";
-            if (accounts().find(caller.number)->is_consignor) body += R"(,"is_consignor":true)";
-            if (caller.role != accounts().find(caller.number)->rights.role) {
-                body += R"(,"for_bidding":true)";
-            }
-        } else {
-            body += "null";
-        }
-        Response answer = JSONResponse::rendered(200, body + '}');
+        std::string body;
+        append_caller(body, caller);
+        Response answer = JSONResponse::rendered(200, std::move(body));
         for (const auto& [name, value] : account_headers(caller)) answer.headers.set(name, value);
         return answer;
     }
@@ -289,9 +293,10 @@ class AccountsHandler : public JSONRequestHandler {
         require(submitter_.mode(), Right::desk, caller, Relation::other);
         const AccountNumber last = accounts().last();
         const auto page = [&](const std::vector<AccountNumber>& numbers, const std::string& next) {
-            return JSONResponse::rendered(200, R"({"accounts":[)" +
-                                                   accounts_json(numbers, caller.number) +
-                                                   R"(],"next":)" + next + '}');
+            return object_response(200, [&](JSONObject& out) {
+                add_accounts(out, numbers, caller.number);
+                out.begin("next") += next;
+            });
         };
         if (const auto paddle = request.query("paddle")) {
             const AccountNumber found =
@@ -313,19 +318,20 @@ class AccountsHandler : public JSONRequestHandler {
     }
 
     // With `?business=1` the answer has `has_open_business`.
-    void get_account(const JSONRequest& request, const Responder& respond) {
+    Task<Response> get_account(JSONRequest request) {
         const CallingAccount caller = caller_of(request);
         const AccountNumber number = number_in_path(request);
         const bool is_own = number == caller.number;
         require(submitter_.mode(),
                 caller.role == Role::clerk && !is_own ? Right::desk : Right::credentials, caller,
                 is_own ? Relation::self : Relation::other);
-        const std::string body = accounts_json({number}, caller.number);
-        if (request.query("business") != "1") return respond(JSONResponse::rendered(200, body));
-        find_open_business(house_, number, respond, [body, respond](bool has_business) {
-            respond(JSONResponse::rendered(200, body.substr(0, body.size() - 1) +
-                                                    R"(,"has_open_business":)" +
-                                                    (has_business ? "true}" : "false}")));
+        const std::string account = account_members(number, caller.number);
+        std::optional<bool> has_business;
+        if (request.query("business") == "1")
+            has_business = co_await has_open_business(house_, number);
+        co_return object_response(200, [&](JSONObject& out) {
+            out.members(account);
+            if (has_business) out.flag("has_open_business", *has_business);
         });
     }
 
@@ -368,11 +374,12 @@ class AccountsHandler : public JSONRequestHandler {
         const auto key_of = [](const Credential* one) {
             return list_key(one->created_us, id_of(one->sha256));
         };
-        std::string list;
-        for (const Credential* const credential : page.select(std::move(all), key_of)) {
-            append(list, *credential, *accounts().find(credential->account));
-        }
-        return page.answer(R"({"credentials":[)" + list + "]}");
+        return page.answer(written_object([&](JSONObject& out) {
+            JSONList list = out.list("credentials");
+            for (const Credential* const credential : page.select(std::move(all), key_of)) {
+                append(list.next(), *credential, *accounts().find(credential->account));
+            }
+        }));
     }
 
     void append(std::string& list, const Credential& credential, const Account& holder) const {
@@ -400,9 +407,10 @@ class AccountsHandler : public JSONRequestHandler {
         const json& object = request.object();
         CreateAccounts create;
         create.rights = read_rights(object);
-        if (const json* const links = find_member(object, "links")) {
-            if (!links->is_array()) throw bad_request("links must be a list");
-            for (const auto& link : *links) create.links.push_back(read_digest(link, "a link"));
+        if (const auto links = Fields(object).find("links")) {
+            if (!links->value.is_array()) throw bad_request("links must be a list");
+            for (const auto& link : links->value)
+                create.links.push_back(read_digest(link, "a link"));
         }
         create.count = static_cast<std::uint32_t>(
             read_count(object, "count", limits::max_new_accounts,
@@ -413,11 +421,11 @@ class AccountsHandler : public JSONRequestHandler {
         create.paddles = read_paddles(object, create.count);
         create.lifetime_us = read_lifetime_us(object, limits::max_link_seconds);
         const auto render = [this, count = create.count](const Outcome& outcome) {
-            return JSONResponse::rendered(
-                201, R"({"accounts":[)" +
-                         accounts_json(numbers_from(outcome.account, count), house_account) + "]}");
+            return object_response(201, [&](JSONObject& out) {
+                add_accounts(out, numbers_from(outcome.account, count), house_account);
+            });
         };
-        const bool has_list = find_member(object, "paddles") != nullptr;
+        const bool has_list = Fields(object).find("paddles").has_value();
         const auto answer = [has_list, created = on_success(render)](const Outcome& outcome) {
             Response response = created(outcome);
             if (has_list && outcome.code == OutcomeCode::paddle_taken) {
@@ -428,13 +436,13 @@ class AccountsHandler : public JSONRequestHandler {
         submitter_.submit(request, std::move(create), answer, respond);
     }
 
-    void set_account(const JSONRequest& request, const Responder& respond) {
+    Task<Response> set_account(JSONRequest request) {
         const CallingAccount caller = caller_of(request);
         const json& object = request.object();
         SetAccount change{number_in_path(request)};
-        if (const json* const role = find_member(object, "role")) change.role = read_role(*role);
-        if (const json* const state = find_member(object, "state")) {
-            change.state = read_named(*state, &parse_account_state, "state",
+        if (const auto role = Fields(object).find("role")) change.role = read_role(*role);
+        if (const auto state = Fields(object).find("state")) {
+            change.state = read_named(*state, &parse_account_state,
                                       "state must be active, suspended or deleted");
         }
         if (object.contains("limit")) change.limit_units = read_limit_units(object["limit"]);
@@ -443,31 +451,45 @@ class AccountsHandler : public JSONRequestHandler {
         if (deletes && accounts().find(change.account)->state == AccountState::deleted) {
             // The caller repeats the deletion because the name was not erased.
             require(submitter_.mode(), Right::credentials, caller, Relation::other);
-            return with_deletion_warning(house_, change.account, respond)(
-                JSONResponse::rendered(200, accounts_json({change.account}, caller.number)));
+            Task<Response> repeated = response_of([&](const Responder& respond) {
+                const Responder warning = with_deletion_warning(house_, change.account, respond);
+                warning(account_response(change.account, caller.number));
+            });
+            co_return co_await repeated;
         }
         if (caller.number == change.account) check_own_change(change, caller);
-        const auto render = [this, reader = caller.number](const Outcome& outcome) {
-            return JSONResponse::rendered(200, accounts_json({outcome.account}, reader));
-        };
-        if (!deletes) return submitter_.submit(request, change, on_success(render), respond);
-        const auto submit = [this, request, change, render, respond](bool is_bound) {
+        const Render render = render_account(caller.number);
+        if (!deletes) co_return co_await submitter_.submit(request, change, render);
+        if (caller.number == change.account && !is_active_operator(change.account)) {
+            bool is_bound = has_recent_stake(book(), change.account);
+            if (!is_bound) is_bound = co_await has_open_business(house_, change.account);
             if (is_bound) {
                 throw HTTPError({409, "account_bound"},
                                 "an account cannot be deleted while it sells a lot, may win one, "
                                 "owes money, has a credit or holds an unpaid order, or within 30 "
                                 "days after it has won; ask an operator");
             }
+        }
+        co_return co_await delete_account(request, change, render);
+    }
+
+    Render render_account(AccountNumber reader) const {
+        return on_success([this, reader](const Outcome& outcome) {
+            return account_response(outcome.account, reader);
+        });
+    }
+
+    // The warning's Responder is made before the command, because it counts what a deletion drops.
+    Task<Response> delete_account(const JSONRequest& request, const SetAccount& change,
+                                  const Render& render) {
+        return response_of([&](const Responder& respond) {
             const Responder warning = with_deletion_warning(house_, change.account, respond);
             try {
-                submitter_.submit(request, change, on_success(render), warning);
+                submitter_.submit(request, change, render, warning);
             } catch (const HTTPError& error) {
                 warning(JSONResponse::error(error));
             }
-        };
-        const bool leaves = caller.number == change.account && !is_active_operator(change.account);
-        if (!leaves || has_recent_stake(book(), change.account)) return submit(leaves);
-        find_open_business(house_, change.account, respond, submit);
+        });
     }
 
     // For the streams of gateways: pairs of a merged account and its holder.
@@ -480,7 +502,7 @@ class AccountsHandler : public JSONRequestHandler {
         return JSONResponse(200, {{"merges", std::move(pairs)}});
     }
 
-    void merge_account(const JSONRequest& request, const Responder& respond) {
+    Task<Response> merge_account(JSONRequest request) {
         const CallingAccount caller = caller_of(request);
         require(submitter_.mode(), Right::desk, caller, Relation::other);
         const AccountNumber number = number_in_path(request);
@@ -489,23 +511,11 @@ class AccountsHandler : public JSONRequestHandler {
             throw invalid_field("into", "into must be the number of another account");
         }
         const MergeAccounts both{number, *into};
-        const auto render = [this, reader = caller.number](const Outcome& outcome) {
-            return JSONResponse::rendered(200, accounts_json({outcome.account}, reader));
-        };
-        const Responder move_person([this, both, respond](Response merged) {
-            if (merged.status != 200) return respond(std::move(merged));
-            const auto answer = std::make_shared<Response>(std::move(merged));
-            people_.change({.account = both.into, .patch = {}, .is_merge = true},
-                           [respond, answer](const auto& refusal, AccountNumber) {
-                               if (refusal) return respond(JSONResponse::error(*refusal));
-                               respond(std::move(*answer));
-                           });
-        });
-        try {
-            submitter_.submit(request, both, on_success(render), move_person);
-        } catch (const HTTPError& refusal) {
-            move_person(JSONResponse::error(refusal));
-        }
+        Response merged = co_await submitter_.submit(request, both, render_account(caller.number));
+        if (merged.status != 200) co_return merged;
+        const People::Change move_person{.account = both.into, .patch = {}, .is_merge = true};
+        co_await people_.change(move_person);
+        co_return merged;
     }
 
     // Throws HTTPError 409 if the house would have no operator.
@@ -547,13 +557,15 @@ class AccountsHandler : public JSONRequestHandler {
     // merged one, the link goes to its holder, which has a count of its own.
     std::optional<std::uint32_t> revocations_at_proof(const json& object,
                                                       AccountNumber number) const {
-        const json* const count = find_member(object, "revocations");
+        const auto count = Fields(object).find("revocations");
         const Account* const account = accounts().find(number);
-        if (count == nullptr || account == nullptr ||
+        if (!count || account == nullptr ||
             house_.rules_version() < Command::rules_with_ordered_revocations) {
             return std::nullopt;
         }
-        if (*count != account->revocations) throw HTTPError({410, "link_used"}, used_link_message);
+        if (count->value != account->revocations) {
+            throw HTTPError({410, "link_used"}, used_link_message);
+        }
         return accounts().find(accounts().holder_of(number))->revocations;
     }
 
@@ -593,7 +605,7 @@ class AccountsHandler : public JSONRequestHandler {
             (caller.number == house_account ? !text_member(object, "proof").empty()
                                             : caller.is_proved && add.account == caller.number);
         const auto render = [id = id_of(add.sha256)](const Outcome&) {
-            return JSONResponse::rendered(201, R"({"id":")" + text_of(id) + "\"}");
+            return JSONResponse(201, {{"id", text_of(id)}});
         };
         submitter_.submit(request, add, on_success(render), respond);
     }
@@ -637,8 +649,7 @@ class AccountsHandler : public JSONRequestHandler {
             const Credential* const cookie = accounts().find_credential(id);
             const Role own = accounts().find(outcome.account)->rights.role;
             const Role role = cookie != nullptr && cookie->is_limited(own) ? Role::bidder : own;
-            return JSONResponse::rendered(201, R"({"account":)" + std::to_string(outcome.account) +
-                                                   R"(,"role":")" + to_string(role) + "\"}");
+            return JSONResponse(201, {{"account", outcome.account}, {"role", to_string(role)}});
         };
         const Render answer = on_success(render);
         // Anybody can send such requests, so those without effect must not fill the log.

@@ -21,16 +21,11 @@ class AttachmentsHandler : public JSONRequestHandler {
     }
 
   private:
-    static Attachments::Done answering(const Responder& respond, const char* otherwise) {
-        return [respond, otherwise](bool is_done) {
-            respond(is_done ? no_content() : JSONResponse::unavailable(otherwise));
-        };
-    }
-
-    void add_copies(const JSONRequest& request, const Responder& respond) {
+    Task<Response> add_copies(JSONRequest request) {
         require_from_service(request);
-        attachments_.add_copy(read_record_lines(request.body()),
-                              answering(respond, "the copies are not stored"));
+        const bool is_stored = co_await attachments_.add_copy(read_record_lines(request.body()));
+        if (is_stored) co_return no_content();
+        co_return JSONResponse::unavailable("the copies are not stored");
     }
 
     Response read_copies(const JSONRequest& request) {
@@ -56,7 +51,11 @@ class AttachmentsHandler : public JSONRequestHandler {
         // Only the first call of `answer` has an effect. The timer responds before the caller's
         // timeout, because a node that responds too late is assumed to be down.
         constexpr std::int64_t patience_ms = limits::cluster_try_timeout_ms / 2;
-        const auto answer = answering(respond, "pictures and people are still being copied");
+        const auto answer = [respond](bool is_done) {
+            respond(is_done
+                        ? no_content()
+                        : JSONResponse::unavailable("pictures and people are still being copied"));
+        };
         attachments_.house().scheduler().call_after_ms(patience_ms, [answer] { answer(false); });
         attachments_.copy_all(answer);
     }

@@ -8,6 +8,7 @@
 #include "common/http/server/client_limits.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/authorization.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/idempotency.h"
 #include "services/auction/api/resources/handlers.h"
 
@@ -39,33 +40,32 @@ class ImagesHandler : public JSONRequestHandler {
 
   private:
     // Callers that may create auctions may upload images.
-    void upload(const JSONRequest& request, const Responder& respond) {
-        if (const auto missing = house_.not_caught_up(); missing != SubmitError::none) {
-            return respond(answer_for(missing));
-        }
+    Task<Response> upload(JSONRequest request) {
+        require_caught_up(house_);
         const AuctionBook& book = house_.live().book();
         const CallingAccount caller =
             find_account(request.caller(), book.accounts(), house_.clock().now_us());
         Action create = CreateAuction();
         authorize(create, caller, submitter_.mode(), book, nullptr);
         const std::string client = client_of(request);
-        auto place = uploads_.take(client);
+        const FairShare::Place place = uploads_.take(client);
         if (place == nullptr)
             throw HTTPError(503, "too many pictures are being uploaded, try again");
         count_upload(request, caller);
-        library_.upload(request.body(),
-                        [reply = naming_account(caller, respond), place = std::move(place)](
-                            const auto& refusal, const StoredImage& image) {
-                            if (refusal) return reply(JSONResponse::error(*refusal));
-                            const std::string hash = to_hex(bytes_of(image.sha256));
-                            JSONResponse stored(201, {{"hash", hash},
-                                                      {"type", image.type},
-                                                      {"width", image.width},
-                                                      {"height", image.height},
-                                                      {"bytes", image.bytes}});
-                            stored.headers.set("Location", "/images/" + hash);
-                            reply(std::move(stored));
-                        });
+        name_account(caller, request);
+        const StoredImage image = co_await library_.upload(request.body());
+        co_return describe(image);
+    }
+
+    static Response describe(const StoredImage& image) {
+        const std::string hash = to_hex(bytes_of(image.sha256));
+        Response stored = JSONResponse(201, {{"hash", hash},
+                                             {"type", image.type},
+                                             {"width", image.width},
+                                             {"height", image.height},
+                                             {"bytes", image.bytes}});
+        stored.headers.set("Location", "/images/" + hash);
+        return stored;
     }
 
     // Throws HTTPError 429 if the caller has uploaded too much.
@@ -86,31 +86,26 @@ class ImagesHandler : public JSONRequestHandler {
                         {{"Retry-After", std::to_string(wait_s)}});
     }
 
-    void read(const JSONRequest& request, const Responder& respond) {
+    Task<Response> read(JSONRequest request) {
         const Digest sha256 = hash_in_path(request);
         if (attachments_.is_removed(sha256)) {
             throw HTTPError({410, "image_removed"}, "an operator has removed this picture");
         }
         const std::string etag = '"' + to_hex(bytes_of(sha256)) + '"';
-        if (has_current(request.headers(), etag) && library_.has(sha256)) {
-            return respond(not_modified());
-        }
+        if (has_current(request.headers(), etag) && library_.has(sha256)) co_return not_modified();
         const bool is_here_only = request.query("here") == "1";
-        const auto answer = [&attachments = attachments_, sha256, is_here_only, respond](
-                                const ImageBytes& bytes, std::int64_t age_us, bool) {
-            if (bytes == nullptr && !is_here_only && attachments.may_come(sha256)) {
-                return respond(
-                    JSONResponse::unavailable("this picture is being copied, try again"));
-            }
-            if (bytes == nullptr) return respond(JSONResponse::error(404, "no such picture"));
-            Response response;
-            response.headers.set("Content-Type", image_type_of(*bytes));
-            response.headers.set("Age", std::to_string(age_us / us_per_s));
-            response.body = *bytes;
-            respond(std::move(response));
-        };
-        if (is_here_only) return attachments_.find_image_here(sha256, answer);
-        attachments_.find_image(sha256, answer);
+        Task<Attachments::FoundImage> search =
+            is_here_only ? attachments_.find_image_here(sha256) : attachments_.find_image(sha256);
+        const Attachments::FoundImage image = co_await search;
+        if (image.bytes == nullptr && !is_here_only && attachments_.may_come(sha256)) {
+            co_return JSONResponse::unavailable("this picture is being copied, try again");
+        }
+        if (image.bytes == nullptr) throw HTTPError(404, "no such picture");
+        Response response;
+        response.headers.set("Content-Type", image_type_of(*image.bytes));
+        response.headers.set("Age", std::to_string(image.age_us / us_per_s));
+        response.body = *image.bytes;
+        co_return response;
     }
 
     void remove(const JSONRequest& request, const Responder& respond) {
@@ -125,11 +120,12 @@ class ImagesHandler : public JSONRequestHandler {
         submitter_.submit(request, RemoveImage{hash_in_path(request)}, render, respond);
     }
 
-    void add_copy(const JSONRequest& request, const Responder& respond) {
+    Task<Response> add_copy(JSONRequest request) {
         require_from_service(request);
-        library_.add_copy(hash_in_path(request), request.body(), [respond](bool is_stored) {
-            respond(is_stored ? no_content() : JSONResponse::unavailable("the copy is not stored"));
-        });
+        const Digest sha256 = hash_in_path(request);
+        const bool is_stored = co_await library_.add_copy(sha256, request.body());
+        if (is_stored) co_return no_content();
+        co_return JSONResponse::unavailable("the copy is not stored");
     }
 
     Response list(const JSONRequest& request) {

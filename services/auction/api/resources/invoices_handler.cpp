@@ -12,6 +12,7 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/cards/card_json.h"
 #include "services/auction/api/cards/card_requests.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/invoices/gift_json.h"
 #include "services/auction/api/invoices/invoice_json.h"
 #include "services/auction/api/invoices/party_key.h"
@@ -20,6 +21,7 @@
 #include "services/auction/api/invoices/payment_list.h"
 #include "services/auction/api/invoices/reduced_line.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/api/written_object.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/billing/invoices/payments.h"
 #include "services/auction/book/persons/moved_lines.h"
@@ -39,6 +41,8 @@ struct Paper {
     Side side;
     bool (*exists)(const Sale&, const Party&);
     decltype(&append_invoice) append;
+
+    std::string plural() const { return std::string(name) + 's'; }
 };
 constexpr Paper invoice_paper{"invoice", Side::buyer,
                               [](const Sale&, const Party& party) { return party.has_invoice(); },
@@ -134,7 +138,7 @@ class InvoicesHandler : public JSONRequestHandler {
     // The routes that invoices and statements have in common.
     template <const Paper& Which>
     void route_papers() {
-        const std::string all = std::string("/sales/<sale_id>/") + Which.name + 's';
+        const std::string all = "/sales/<sale_id>/" + Which.plural();
         const std::string one = all + "/<party>";
         route("GET", all, internal(AnsweredBy::any_node), &InvoicesHandler::list<Which>);
         route("POST", all + "/issue", internal(AnsweredBy::leader),
@@ -150,30 +154,28 @@ class InvoicesHandler : public JSONRequestHandler {
               &InvoicesHandler::remove_line<Which>);
     }
 
-    // Runs before every route. A read waits until this node has the records of all people, so that
-    // no document is shown without a name that is still being copied here.
+    // Runs before every route.
     void admit(const JSONRequest& request, const Responder& respond,
                const Router::Route& next) const {
-        if (!is_read(request.method())) {
-            const SubmitError missing = house_.not_caught_up();
-            if (missing != SubmitError::none) return respond(answer_for(missing));
-        }
-        if (!is_read(request.method()) || attachments_.has_all_records()) {
-            return read_ledger_for(request, respond, next);
-        }
-        people_.when_complete([this, &next, request, respond](bool is_complete) {
-            if (!is_complete) return respond(JSONResponse::error(people_are_missing()));
-            read_ledger_for(request, respond, next);
+        request_tasks().answer(request, respond, [this, &next](const JSONRequest& admitted) {
+            return answer_with_ledger(admitted, &next);
         });
     }
 
-    void read_ledger_for(const JSONRequest& request, const Responder& respond,
-                         const Router::Route& next) const {
+    // A read waits until this node has the records of all people, so that no document is shown
+    // without a name that is still being copied here.
+    Task<Response> answer_with_ledger(JSONRequest request, const Router::Route* next) const {
+        if (!is_read(request.method())) {
+            require_caught_up(house_);
+        } else if (!attachments_.has_all_records()) {
+            co_await people_.require_complete();
+        }
         const SaleId id = parse_id(request.path_parameter("sale_id")).value_or(0);
-        house_.ledgers().read(id, [&next, request, respond](const SalesWithLedgers* sales) {
-            if (sales == nullptr) return respond(archive_unavailable());
-            next.answer(request, respond);
-        });
+        const LedgerRead read = co_await read_sale(house_, id);
+        read.sales();  // throws if the archive cannot be read; the route uses find_sale()
+        Task<Response> answered =
+            response_of([&](const Responder& respond) { next->answer(request, respond); });
+        co_return co_await answered;
     }
 
     const AuctionBook& book() const { return house_.live().book(); }
@@ -285,13 +287,14 @@ class InvoicesHandler : public JSONRequestHandler {
         const PartyId party_id = PartyId::of(bidder);
         const Party blank{bidder};
         const bool is_known = sale->ledger.parties.contains(party_id);
-        std::string body = std::string("{\"") + paper.name + "\":";
-        paper.append(body, *sale, is_known ? sale->ledger.party(party_id) : blank,
-                     invoice_context(bidder), Detail::all);
-        if (book().rules_version() >= Command::rules_with_allocated_payments) {
-            body += R"(,"extended_payments":true)";
-        }
-        return JSONResponse::rendered(status, body + '}');
+        return object_response(status, [&](JSONObject& out) {
+            paper.append(out.begin(paper.name), *sale,
+                         is_known ? sale->ledger.party(party_id) : blank, invoice_context(bidder),
+                         Detail::all);
+            if (book().rules_version() >= Command::rules_with_allocated_payments) {
+                out.flag("extended_payments", true);
+            }
+        });
     }
 
     template <const Paper& Which>
@@ -300,13 +303,12 @@ class InvoicesHandler : public JSONRequestHandler {
         const Sale& sale = sale_in(request);
         if (const auto lots = request.query("cost_of")) {  // for the mail about won lots
             const Party& buyer = sale.ledger.party(PartyId::of(bidder));
-            std::string body = R"({"cost":)";
-            append_units(body, cost_of_lots(sale, buyer, *lots), sale.details.currency);
-            if (const DeliveryState state = delivery_state(sale, buyer);
-                state != DeliveryState::none) {
-                body += std::string(R"(,"delivery":")") + to_string(state) + '"';
-            }
-            return JSONResponse::rendered(200, body + '}');
+            return object_response(200, [&](JSONObject& out) {
+                append_units(out.begin("cost"), cost_of_lots(sale, buyer, *lots),
+                             sale.details.currency);
+                const DeliveryState state = delivery_state(sale, buyer);
+                if (state != DeliveryState::none) out.text("delivery", to_string(state));
+            });
         }
         Response response = answer(Which, sale.id, bidder, 200);
         response.headers.set(changed_header,
@@ -331,7 +333,9 @@ class InvoicesHandler : public JSONRequestHandler {
                            has_any = false](std::string& out) mutable {
             const Sale* const sale = sales.find(id);
             if (sale == nullptr) return Piece::lost;
-            if (std::exchange(is_first, false)) out += std::string("{\"") + Which.name + "s\":[";
+            if (std::exchange(is_first, false)) {
+                JSONMembers(out += '{').begin(Which.plural()) += '[';
+            }
             const InvoiceContext context = invoice_context();
             const auto& parties = sale->ledger.parties;
             for (auto party = parties.upper_bound(last); party != parties.end(); ++party) {
@@ -348,9 +352,9 @@ class InvoicesHandler : public JSONRequestHandler {
         return page.answer_in_pieces(house_.scheduler(), next);
     }
 
-    void list_own(const JSONRequest& request, const Responder& respond) {
+    Task<Response> list_own(JSONRequest request) {
         const PartyId own{caller_of(request).number};
-        const ListPage page(request);
+        ListPage page(request);
         const std::vector<AccountNumber> numbers = book().accounts().numbers_of(own.account);
         std::set<SaleId> ids;
         for (const auto& [id, sale] : book().sales().all()) {
@@ -362,21 +366,21 @@ class InvoicesHandler : public JSONRequestHandler {
             return id.name.empty() &&
                    std::binary_search(numbers.begin(), numbers.end(), id.account);
         };
-        house_.ledgers().read(ids, is_own, [=, this](const SalesWithLedgers* sales) {
-            respond(sales == nullptr ? archive_unavailable() : papers_of(own, ids, *sales, page));
-        });
+        const LedgerRead read = co_await read_sales(house_, ids, is_own);
+        std::string body = written_object(
+            [&](JSONObject& out) { add_own_papers(out, own, ids, read.sales(), page); });
+        co_return page.answer(std::move(body));
     }
 
     // Lists the account's invoices and statements, starting with the newest sale.
-    Response papers_of(const PartyId& own, const std::set<SaleId>& ids,
-                       const SalesWithLedgers& sales, ListPage page) const {
+    void add_own_papers(JSONObject& out, const PartyId& own, const std::set<SaleId>& ids,
+                        const SalesWithLedgers& sales, ListPage& page) const {
         using Entry = std::pair<const Sale*, AccountNumber>;
         const InvoiceContext context = invoice_context(name_of_account(own.account));
         std::vector<AccountNumber> numbers = book().accounts().merged_of(own.account);
         numbers.insert(numbers.begin(), own.account);
-        std::string body = "{";
         for (const Paper* const paper : {&invoice_paper, &statement_paper}) {
-            body += std::string(body.size() > 1 ? ",\"" : "\"") + paper->name + "s\":[";
+            JSONList list = out.list(paper->plural());
             std::vector<Entry> all;
             for (auto id = ids.rbegin(); id != ids.rend(); ++id) {
                 const Sale* const sale = sales.find(*id);
@@ -391,11 +395,10 @@ class InvoicesHandler : public JSONRequestHandler {
                                 entry.second == own.account ? 0 : entry.second);
             };
             for (const auto& [sale, number] : page.select(std::move(all), key_of)) {
-                paper->append(body, *sale, sale->ledger.party({number}), context, Detail::all);
+                paper->append(list.next(), *sale, sale->ledger.party({number}), context,
+                              Detail::all);
             }
-            body += ']';
         }
-        return page.answer(body + '}');
     }
 
     Response read_codes(const JSONRequest& request) {
@@ -413,17 +416,17 @@ class InvoicesHandler : public JSONRequestHandler {
         const Sale& sale = sale_in(request);
         const PartyId id = PartyId::of(owner_of_positions(sale, named, Side::buyer));
         const Party& buyer = sale.ledger.party(id);
-        std::string body = R"({"gift_receipt":)";
         // When a receipt is mailed, `mailed` is its number. In a notice from before format 22, it
         // is the number of an invoice instead.
         const std::uint64_t mailed = request.query_number("mailed", UINT64_MAX).value_or(0);
-        if (!append_gift_receipt(body, sale, id.account, mailed, invoice_context())) {
+        return object_response(200, [&](JSONObject& out) {
+            std::string& receipt = out.begin("gift_receipt");
+            if (append_gift_receipt(receipt, sale, id.account, mailed, invoice_context())) return;
             if (!buyer.has_invoice() || balance_of(sale, buyer) > 0) {
                 throw HTTPError({409, "not_settled"}, "a gift receipt needs a paid invoice");
             }
-            append_gift_summary(body, sale, buyer, invoice_context());
-        }
-        return JSONResponse::rendered(200, body + '}');
+            append_gift_summary(receipt, sale, buyer, invoice_context());
+        });
     }
 
     // The list contains e-mail addresses, so auditors may not read it.
@@ -435,10 +438,10 @@ class InvoicesHandler : public JSONRequestHandler {
     Response read_report(const JSONRequest& request) {
         require_staff_or_own(request);
         ListPage page(request);
-        std::string body = R"({"report":)";
-        append_report(body, sale_in(request), invoice_context(), page,
-                      request.query_number("lots", 1) == 1U ? Detail::all : Detail::sums);
-        return page.answer(body + '}');
+        return page.answer(written_object([&](JSONObject& out) {
+            append_report(out.begin("report"), sale_in(request), invoice_context(), page,
+                          request.query_number("lots", 1) == 1U ? Detail::all : Detail::sums);
+        }));
     }
 
     Response list_payments(const JSONRequest& request) {
@@ -587,13 +590,7 @@ class InvoicesHandler : public JSONRequestHandler {
             throw invalid_field("last", "last must be a whole number from 0 to " +
                                             std::to_string(limits::max_skipped_invoice_number));
         }
-        const auto render = [this](const Outcome& outcome) {
-            if (outcome.code != OutcomeCode::accepted)
-                return answer_for(outcome, nullptr, 200, true);
-            Response response = numbers();
-            response.headers.set("Gavel-Index", std::to_string(outcome.index));
-            return response;
-        };
+        const Render render = render_accepted([this](const Outcome&) { return numbers(); });
         submitter_.submit(request, SkipInvoiceNumbers{last}, render, respond);
     }
 
@@ -696,29 +693,29 @@ class InvoicesHandler : public JSONRequestHandler {
 
     // ---- Cards ----------------------------------------------------------------------------------
 
-    CardRequests::Invoice later_invoice(SaleId id, const std::string& party) const {
-        return [this, id, party] { return answer(invoice_paper, id, party, 200); };
-    }
-
-    void checkout(const JSONRequest& request, const Responder& respond) {
+    Task<Response> checkout(const JSONRequest& request) {
         const std::string party = party_in(request);
-        cards_.checkout(request, sale_in(request).id, party, respond);
+        return cards_.checkout(request, sale_in(request).id, party);
     }
 
-    void check_cards(const JSONRequest& request, const Responder& respond) {
+    Task<Response> check_cards(JSONRequest request) {
         const std::string party = party_in(request);
         const SaleId id = sale_in(request).id;
-        cards_.check(id, party, is_active_staff(caller_of(request)), later_invoice(id, party),
-                     respond);
+        const bool with_list = is_active_staff(caller_of(request));
+        co_await cards_.check(id, party, with_list);
+        co_return answer(invoice_paper, id, party, 200);
     }
 
-    void refund_card(const JSONRequest& request, const Responder& respond) {
+    // Holds the response to an accepted refund back until Stripe has answered, too.
+    Task<Response> refund_card(JSONRequest request) {
         const std::string party = party_in(request);
         const RefundCard refund = cards_.read_refund(request, sale_in(request), party);
-        const auto log = [&](const Responder& then) {
-            submit(request, invoice_paper, refund, then);
-        };
-        cards_.refund(refund, log, later_invoice(refund.sale_id, party), respond);
+        Task<Response> submitted = response_of(
+            [&](const Responder& respond) { submit(request, invoice_paper, refund, respond); });
+        Response logged = co_await submitted;
+        if (logged.status != 200) co_return logged;
+        co_await cards_.check(refund.sale_id, party, false);
+        co_return with_headers(answer(invoice_paper, refund.sale_id, party, 200), logged.headers);
     }
 
     void give_up_refund(const JSONRequest& request, const Responder& respond) {

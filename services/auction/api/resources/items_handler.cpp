@@ -8,8 +8,10 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/cards/card_requests.h"
 #include "services/auction/api/cards/saved_card_json.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/invoices/item_json.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/api/written_object.h"
 #include "services/auction/book/billing/orders/unpaid_tickets.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/sums/purchases.h"
@@ -80,27 +82,26 @@ class ItemsHandler : public JSONRequestHandler {
     // ---- Reading --------------------------------------------------------------------------------
 
     Response list_items(const JSONRequest& request) {
-        std::string body = R"({"items":)";
-        append_items(body, sale_in(request), &book().accounts());
-        return JSONResponse::rendered(200, body + '}');
+        return object_response(200, [&](JSONObject& out) {
+            append_items(out.begin("items"), sale_in(request), &book().accounts());
+        });
     }
 
     Response get_item(const JSONRequest& request) {
-        std::string body = R"({"item":)";
-        append_item(body, sale_in(request), item_in(request), &book().accounts());
-        return JSONResponse::rendered(200, body + '}');
+        return object_response(200, [&](JSONObject& out) {
+            append_item(out.begin("item"), sale_in(request), item_in(request), &book().accounts());
+        });
     }
 
-    void list_orders(const JSONRequest& request, const Responder& respond) {
+    Task<Response> list_orders(JSONRequest request) {
         const CallingAccount caller = caller_of(request);
         if (!is_active_staff(caller))
             require(AccessMode::accounts, Right::desk, caller, Relation::nobody);
         const SaleId id = sale_named(request);
         const ItemId item = item_in(request);
-        house_.ledgers().read(id, [=, this,
-                                   page = ListPage(request)](const SalesWithLedgers* sales) {
-            respond(sales == nullptr ? archive_unavailable() : orders_of(*sales, id, item, page));
-        });
+        const ListPage page(request);
+        const LedgerRead read = co_await read_sale(house_, id);
+        co_return orders_of(read.sales(), id, item, page);
     }
 
     Response orders_of(const SalesWithLedgers& sales, SaleId id, ItemId item, ListPage page) const {
@@ -116,7 +117,7 @@ class ItemsHandler : public JSONRequestHandler {
         const auto next = [=, last = OrderId{0}, has_any = false](std::string& out) mutable {
             const Sale* const sale = sales.find(id);
             if (sale == nullptr) return Piece::lost;
-            if (last == 0) out += R"({"orders":[)";
+            if (last == 0) JSONMembers(out += '{').begin("orders") += '[';
             while (last < sale->ledger.orders.size()) {
                 const Order& order = sale->ledger.order(++last);
                 if (!is_listed(order) || !page.contains(list_key(last))) continue;
@@ -132,8 +133,7 @@ class ItemsHandler : public JSONRequestHandler {
 
     // ---- Writing --------------------------------------------------------------------------------
 
-    void submit(const JSONRequest& request, Action action, int status, const Show& show,
-                const Responder& respond) {
+    Task<Response> submit(const JSONRequest& request, Action action, int status, const Show& show) {
         const auto render = [=, this,
                              id = sale_named(request)](const Outcome& outcome) -> Response {
             if (outcome.code != OutcomeCode::accepted)
@@ -142,19 +142,17 @@ class ItemsHandler : public JSONRequestHandler {
             if (sale == nullptr) return JSONResponse::error(404, no_sale_message);
             Response response = no_content();
             if (show) {
-                std::string body = "{";
-                JSONMembers members(body);
-                show(members, *sale, outcome);
-                response = JSONResponse::rendered(status, body + '}');
+                response =
+                    object_response(status, [&](JSONObject& out) { show(out, *sale, outcome); });
             }
             response.headers.set("Gavel-Index", std::to_string(outcome.index));
             return response;
         };
-        submitter_.submit(request, std::move(action), render, respond);
+        return submitter_.submit(request, std::move(action), render);
     }
 
     template <int Status>
-    void set_item(const JSONRequest& request, const Responder& respond) {
+    Task<Response> set_item(const JSONRequest& request) {
         constexpr bool is_new = Status == 201;
         SetItem change = read_item_fields(request.object());
         if (is_new && !change.name) throw invalid_field("name", "name is required");
@@ -164,18 +162,18 @@ class ItemsHandler : public JSONRequestHandler {
         const auto show = [this](JSONMembers& members, const Sale& sale, const Outcome& outcome) {
             append_item(members.begin("item"), sale, outcome.affected, &book().accounts());
         };
-        submit(request, std::move(change), Status, show, respond);
+        return submit(request, std::move(change), Status, show);
     }
 
-    void remove_item(const JSONRequest& request, const Responder& respond) {
-        submit(request,
-               SetItem{.sale_id = sale_named(request),
-                       .item = id_named(request, "item_id"),
-                       .removes = true},
-               204, {}, respond);
+    Task<Response> remove_item(const JSONRequest& request) {
+        return submit(request,
+                      SetItem{.sale_id = sale_named(request),
+                              .item = id_named(request, "item_id"),
+                              .removes = true},
+                      204, {});
     }
 
-    void place_order(const JSONRequest& request, const Responder& respond) {
+    Task<Response> place_order(const JSONRequest& request) {
         PlaceOrder wanted = read_order(request.object());
         wanted.item = id_named(request, "item_id");
         const auto show = [this](JSONMembers& members, const Sale& sale, OrderId id, Units) {
@@ -183,28 +181,31 @@ class ItemsHandler : public JSONRequestHandler {
             append_item(members.begin("item"), sale, sale.ledger.order(id).item,
                         &book().accounts());
         };
-        place(request, std::move(wanted), show, respond);
+        return place(request, std::move(wanted), show);
     }
 
-    void place_purchase(const JSONRequest& request, const Responder& respond) {
+    Task<Response> place_purchase(const JSONRequest& request) {
         const auto show = [this](JSONMembers& members, const Sale& sale, OrderId first,
                                  Units total) {
-            std::string orders = "[";
-            std::string items = "[";
-            for (const OrderId id : orders_of_purchase(sale.ledger, first)) {
-                append_order(orders, sale, id);
-                const ItemId item = sale.ledger.order(id).item;
-                if (sale.items.contains(item)) append_item(items, sale, item, &book().accounts());
+            const auto ids = orders_of_purchase(sale.ledger, first);
+            {
+                JSONList orders = members.list("orders");
+                for (const OrderId id : ids) append_order(orders.next(), sale, id);
             }
-            members.begin("orders") += orders + ']';
-            members.begin("items") += items + ']';
+            {
+                JSONList items = members.list("items");
+                for (const OrderId id : ids) {
+                    const ItemId item = sale.ledger.order(id).item;
+                    if (!sale.items.contains(item)) continue;
+                    append_item(items.next(), sale, item, &book().accounts());
+                }
+            }
             append_units(members.begin("total"), total, sale.details.currency);
         };
-        place(request, read_purchase(request.object()), show, respond);
+        return place(request, read_purchase(request.object()), show);
     }
 
-    void place(const JSONRequest& request, PlaceOrder wanted, const ShowPurchase& show,
-               const Responder& respond) {
+    Task<Response> place(const JSONRequest& request, PlaceOrder wanted, const ShowPurchase& show) {
         wanted.sale_id = sale_named(request);
         const Fields fields(request.object());
         const auto pay_now = fields.find("pay_now");
@@ -213,7 +214,7 @@ class ItemsHandler : public JSONRequestHandler {
             throw invalid_field("return_to", "return_to needs pay_now: true");
         }
         wanted.keep_card = read_keep_card(fields, caller_of(request), pays_now);
-        if (pays_now && !is_free(wanted)) return hold(request, std::move(wanted), show, respond);
+        if (pays_now && !is_free(wanted)) return hold(request, std::move(wanted), show);
         wanted.keep_card.reset();  // without a payment there is no card
         const auto add_members = [this, show](JSONMembers& members, const Sale& sale,
                                               const Outcome& outcome) {
@@ -224,7 +225,7 @@ class ItemsHandler : public JSONRequestHandler {
                 members.text("warning", "over_limit");
             }
         };
-        submit(request, std::move(wanted), 201, add_members, respond);
+        return submit(request, std::move(wanted), 201, add_members);
     }
 
     bool is_free(const PlaceOrder& wanted) const {
@@ -238,8 +239,7 @@ class ItemsHandler : public JSONRequestHandler {
 
     // The response waits until Stripe has created the card page. A repeated request returns the
     // same orders and page.
-    void hold(const JSONRequest& request, PlaceOrder wanted, const ShowPurchase& show,
-              const Responder& respond) {
+    Task<Response> hold(const JSONRequest& request, PlaceOrder wanted, const ShowPurchase& show) {
         for (const OrderLine& line : wanted.lines()) {
             if (line.quantity <= limits::max_held_units) continue;
             throw invalid_field(
@@ -263,8 +263,8 @@ class ItemsHandler : public JSONRequestHandler {
             show(members, *book().sales().find(page.start.sale_id), page.order,
                  page.start.balance_units);
         };
-        cards_.open_page(request, wanted, {wanted.sale_id, caller.name(), 201, find, add_members},
-                         respond);
+        return cards_.open_page(request, wanted,
+                                {wanted.sale_id, caller.name(), 201, find, add_members});
     }
 
     // The limit is compared at public prices, so that the desk learns nothing about secret
@@ -278,39 +278,36 @@ class ItemsHandler : public JSONRequestHandler {
     }
 
     template <bool OnlyIfHeld>
-    void void_order(const JSONRequest& request, const Responder& respond) {
+    Task<Response> void_order(const JSONRequest& request) {
         const ItemId item = id_named(request, "item_id");
         const auto show = [this, item](JSONMembers& members, const Sale& sale, const Outcome&) {
             append_item(members.begin("item"), sale, item, &book().accounts());
         };
-        submit(request,
-               VoidOrder{sale_named(request), "", item, id_named(request, "order_id"), OnlyIfHeld},
-               200, show, respond);
+        return submit(
+            request,
+            VoidOrder{sale_named(request), "", item, id_named(request, "order_id"), OnlyIfHeld},
+            200, show);
     }
 
-    void release_tickets(const JSONRequest& request, const Responder& respond) {
+    Task<Response> release_tickets(const JSONRequest& request) {
         const CallingAccount caller = caller_of(request);
         require(AccessMode::accounts, Right::desk, caller, Relation::nobody);
         ReleaseTickets release = read_ticket_release(request.object());
         release.sale_id = sale_named(request);
         const auto preview = Fields(request.object()).find("preview");
-        if (preview && preview->flag()) return preview_release(release, caller.name(), respond);
+        if (preview && preview->flag()) return preview_release(release, caller.name());
         const auto show = [](JSONMembers& members, const Sale&, const Outcome& outcome) {
             members.number("seats", outcome.affected);
         };
-        submit(request, std::move(release), 200, show, respond);
+        return submit(request, std::move(release), 200, show);
     }
 
-    void preview_release(const ReleaseTickets& release, const std::string& caller,
-                         const Responder& respond) {
-        house_.ledgers().read(release.sale_id, [=, this](const SalesWithLedgers* sales) {
-            if (sales == nullptr) return respond(archive_unavailable());
-            const Sale* const sale = sales->find(release.sale_id);
-            if (sale == nullptr) return respond(JSONResponse::error(404, no_sale_message));
-            const auto released = tickets_to_release(*sale, release, book().accounts(),
-                                                     book().billing().cards(), caller);
-            respond(JSONResponse(200, {{"seats", released.seats}}));
-        });
+    Task<Response> preview_release(ReleaseTickets release, std::string caller) {
+        const LedgerRead read = co_await read_sale(house_, release.sale_id);
+        const auto released = tickets_to_release(read.sale(), release, book().accounts(),
+                                                 book().billing().cards(), caller);
+        const nlohmann::json body{{"seats", released.seats}};
+        co_return JSONResponse(200, body);
     }
 
     AuctionHouse& house_;

@@ -4,6 +4,7 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/reserve_warning.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/api/written_object.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/json/live_json.h"
 
@@ -61,15 +62,13 @@ class LiveHandler : public JSONRequestHandler {
         require(AccessMode::accounts, Right::desk, caller, Relation::nobody);
         const Auction* const auction = house_.live().find(auction_id_of(request));
         if (auction == nullptr) throw HTTPError(404, "auction not found");
-        std::string body = R"({"late_bid":)";
-        if (const LateBids::Late* const late = submitter_.late_bids().find(*auction)) {
-            JSONObject members(body);
-            members.text("bidder", late->bidder);
-            members.money("amount", late->amount);
-        } else {
-            body += "null";
-        }
-        return JSONResponse::rendered(200, body + '}');
+        const LateBids::Late* const late = submitter_.late_bids().find(*auction);
+        return object_response(200, [late](JSONObject& out) {
+            if (late == nullptr) return out.null("late_bid");
+            JSONObject bid = out.object("late_bid");
+            bid.text("bidder", late->bidder);
+            bid.money("amount", late->amount);
+        });
     }
 
     AuctionHouse& house_;

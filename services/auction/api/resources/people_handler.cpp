@@ -72,12 +72,6 @@ class PeopleHandler : public JSONRequestHandler {
         return *number;
     }
 
-    void once_complete(const Responder& respond, std::function<Response()> read) {
-        people_.when_complete([respond, read = std::move(read)](bool is_complete) {
-            respond(is_complete ? read() : JSONResponse::error(people_are_missing()));
-        });
-    }
-
     Response describe(AccountNumber number) const {
         const Account& account = *book().accounts().find(number);
         const auto& generations = book().generations();
@@ -103,26 +97,23 @@ class PeopleHandler : public JSONRequestHandler {
                   {"awaits_older", has_begun ? accounts.awaits_people() : accounts.last() > 0}});
     }
 
-    void read(const JSONRequest& request, const Responder& respond) {
+    Task<Response> read(JSONRequest request) {
         AccountNumber number = account_in(request);
         if (request.query("holder") == "1") number = book().accounts().holder_of(number);
-        const auto answer = [this, number, credential = request.caller().credential]() -> Response {
-            const bool has_ended =
-                credential &&
-                book().accounts().find(*credential, house_.clock().now_us()) == nullptr;
-            if (!has_ended) return describe(number);
-            return JSONResponse::error(
-                unauthorized(signed_out_message, {401, "unknown_credential"}));
-        };
-        if (!attachments_.lacks_record_of(number)) return respond(answer());
-        once_complete(respond, answer);
+        if (attachments_.lacks_record_of(number)) co_await people_.require_complete();
+        const auto& credential = request.caller().credential;
+        if (credential && book().accounts().find(*credential, house_.clock().now_us()) == nullptr) {
+            throw unauthorized(signed_out_message, {401, "unknown_credential"});
+        }
+        co_return describe(number);
     }
 
-    void find(const JSONRequest& request, const Responder& respond) {
-        once_complete(respond, [this, identity = text_member(request.object(), "identity")] {
-            const auto owner = people_.owner_of(identity);
-            return owner ? describe(*owner) : Response(JSONResponse(200, {{"account", nullptr}}));
-        });
+    Task<Response> find(JSONRequest request) {
+        const std::string identity = text_member(request.object(), "identity");
+        co_await people_.require_complete();
+        if (const auto owner = people_.owner_of(identity)) co_return describe(*owner);
+        const json nobody{{"account", nullptr}};
+        co_return JSONResponse(200, nobody);
     }
 
     bool has_public_name(AccountNumber number) const {
@@ -137,53 +128,52 @@ class PeopleHandler : public JSONRequestHandler {
                (account.is_public_if_approved && std::any_of(sales.begin(), sales.end(), approves));
     }
 
-    void list(const JSONRequest& request, const Responder& respond) {
+    Task<Response> list(JSONRequest request) {
         const auto numbers =
             read_account_numbers(request.query("numbers").value_or(""), "numbers must be accounts");
-        const auto answer = [this, numbers, only_public = request.query("public") == "1"] {
-            auto found = json::object();
-            const bool hides_all =
-                only_public && profile_field(book().settings(), "bidder_names") == "hidden";
-            for (const AccountNumber number : numbers) {
-                const AccountTable& accounts = book().accounts();
-                const AccountNumber holder = accounts.holder_of(number);
-                if (hides_all || attachments_.record_of(holder).empty()) continue;
-                if (only_public && !has_public_name(number)) continue;
-                const std::string key = std::to_string(number);
-                const json person = people_.joined(holder);
-                found[key] = summary_of_person(person);
-                const std::string email = email_of(person, key);
-                if (!email.empty()) found[key]["email"] = email;
-                if (is_from_desk(person, email)) found[key]["email_from_desk"] = true;
-            }
-            return JSONResponse(200, {{"people", std::move(found)}});
-        };
-        const auto is_missing = [this](auto number) {
+        const auto is_missing = [this](AccountNumber number) {
             return attachments_.lacks_record_of(book().accounts().holder_of(number));
         };
-        if (std::none_of(numbers.begin(), numbers.end(), is_missing)) return respond(answer());
-        once_complete(respond, answer);
+        if (std::ranges::any_of(numbers, is_missing)) co_await people_.require_complete();
+        co_return summaries(numbers, request.query("public") == "1");
     }
 
-    void send_records(const JSONRequest&, const Responder& respond) {
-        once_complete(respond, [this] {
-            const auto lines = std::make_shared<std::string>();
-            for (AccountNumber number = 1; number <= book().accounts().last(); ++number) {
-                const std::string_view record = attachments_.record_of(number);
-                if (!record.empty()) (*lines += record) += '\n';
-            }
-            const auto next = [lines, sent = std::size_t{0}](std::string& out) mutable {
-                out = lines->substr(sent, limits::response_piece_bytes);
-                sent += out.size();
-                return sent < lines->size() ? Piece::more : Piece::last;
-            };
-            Response response = response_in_pieces(house_.scheduler(), "text/plain", next);
-            response.headers.set("Gavel-Index", std::to_string(book().last_index()));
-            if (const std::size_t lost = attachments_.lost_records()) {
-                response.headers.set("Gavel-Lost", std::to_string(lost));
-            }
-            return response;
-        });
+    Response summaries(const std::vector<AccountNumber>& numbers, bool only_public) const {
+        auto found = json::object();
+        const bool hides_all =
+            only_public && profile_field(book().settings(), "bidder_names") == "hidden";
+        for (const AccountNumber number : numbers) {
+            const AccountNumber holder = book().accounts().holder_of(number);
+            if (hides_all || attachments_.record_of(holder).empty()) continue;
+            if (only_public && !has_public_name(number)) continue;
+            const std::string key = std::to_string(number);
+            const json person = people_.joined(holder);
+            found[key] = summary_of_person(person);
+            const std::string email = email_of(person, key);
+            if (!email.empty()) found[key]["email"] = email;
+            if (is_from_desk(person, email)) found[key]["email_from_desk"] = true;
+        }
+        return JSONResponse(200, {{"people", std::move(found)}});
+    }
+
+    Task<Response> send_records(JSONRequest) {
+        co_await people_.require_complete();
+        const auto lines = std::make_shared<std::string>();
+        for (AccountNumber number = 1; number <= book().accounts().last(); ++number) {
+            const std::string_view record = attachments_.record_of(number);
+            if (!record.empty()) (*lines += record) += '\n';
+        }
+        const auto next = [lines, sent = std::size_t{0}](std::string& out) mutable {
+            out = lines->substr(sent, limits::response_piece_bytes);
+            sent += out.size();
+            return sent < lines->size() ? Piece::more : Piece::last;
+        };
+        Response response = response_in_pieces(house_.scheduler(), "text/plain", next);
+        response.headers.set("Gavel-Index", std::to_string(book().last_index()));
+        if (const std::size_t lost = attachments_.lost_records()) {
+            response.headers.set("Gavel-Lost", std::to_string(lost));
+        }
+        co_return response;
     }
 
     // ---- Writing --------------------------------------------------------------------------------
@@ -194,19 +184,15 @@ class PeopleHandler : public JSONRequestHandler {
         return member;
     }
 
-    void submit(People::Change change, const Responder& respond) {
-        people_.change(std::move(change),
-                       [this, respond](const auto& refusal, AccountNumber number) {
-                           if (refusal) return respond(JSONResponse::error(*refusal));
-                           // The change can succeed before this node has stored the record, if
-                           // enough other nodes have stored it.
-                           if (!attachments_.lacks_record_of(number))
-                               return respond(describe(number));
-                           once_complete(respond, [this, number] { return describe(number); });
-                       });
+    Task<Response> submit(People::Change change) {
+        const AccountNumber number = co_await people_.change(std::move(change));
+        // The change can succeed before this node has stored the record, if enough other nodes have
+        // stored it.
+        if (attachments_.lacks_record_of(number)) co_await people_.require_complete();
+        co_return describe(number);
     }
 
-    void sign_up(const JSONRequest& request, const Responder& respond) {
+    Task<Response> sign_up(const JSONRequest& request) {
         People::Change change{house_account, object_in(request.object(), "patch"),
                               text_member(request.object(), "identity")};
         const auto identities = identities_of(change.patch);
@@ -223,34 +209,31 @@ class PeopleHandler : public JSONRequestHandler {
                 throw HTTPError({410, "link_used"}, used_link_message);
             }
         }
-        submit(std::move(change), respond);
+        return submit(std::move(change));
     }
 
-    void change(const JSONRequest& request, const Responder& respond) {
+    Task<Response> change(const JSONRequest& request) {
         const json& object = request.object();
         People::Change wanted{account_in(request), object_in(object, "patch")};
         wanted.if_record = digest_from_hex(text_member(object, "if_record"));
         if (const json count = object.value("if_revocations", json()); count.is_number_unsigned()) {
             wanted.if_revocations = count.get<std::uint32_t>();
         }
-        submit(std::move(wanted), respond);
+        return submit(std::move(wanted));
     }
 
     // An interrupted merge is completed first, because it has left the wrong address, or a passkey
     // of its reader, in the record of the merged account.
-    void correct_email(const JSONRequest& request, const Responder& respond) {
+    Task<Response> correct_email(JSONRequest request) {
         const json& object = request.object();
         const AccountNumber number = account_in(request);
         const EmailCorrection correction{std::to_string(number), text_member(object, "wrong"),
                                          text_member(object, "right"), text_member(object, "key")};
-        const auto correct = [this, correction, respond](const auto& refusal,
-                                                         AccountNumber holder) {
-            if (refusal) return respond(JSONResponse::error(*refusal));
-            submit({.account = holder, .patch = {}, .correction = correction}, respond);
-        };
-        people_.change(
-            {.account = book().accounts().holder_of(number), .patch = {}, .is_merge = true},
-            correct);
+        const People::Change merge{
+            .account = book().accounts().holder_of(number), .patch = {}, .is_merge = true};
+        const AccountNumber holder = co_await people_.change(merge);
+        const People::Change corrected{.account = holder, .patch = {}, .correction = correction};
+        co_return co_await submit(corrected);
     }
 
     void add_older(const JSONRequest& request, const Responder& respond) {
@@ -273,25 +256,19 @@ class PeopleHandler : public JSONRequestHandler {
         }
     }
 
-    void await_erasure(const JSONRequest& request, const Responder& respond) {
+    Task<Response> await_erasure(JSONRequest request) {
         const AccountNumber number = account_in(request);
         const Account& account = *book().accounts().find(number);
         if (account.state != AccountState::deleted)
             throw HTTPError(409, "the account is not deleted");
-        if (!account.has_record()) return answer_when_erased(respond);
-        people_.change({.account = number, .patch = {}, .is_erasure = true},
-                       [this, respond](const auto& refusal, AccountNumber) {
-                           if (refusal) return respond(JSONResponse::error(*refusal));
-                           answer_when_erased(respond);
-                       });
-    }
-
-    void answer_when_erased(const Responder& respond) {
-        attachments_.disk().when_erased([respond](bool is_erased) {
-            respond(is_erased ? no_content()
-                              : JSONResponse::unavailable(
-                                    "the account is deleted, but its name is not erased yet"));
-        });
+        if (account.has_record()) {
+            const People::Change erasure{.account = number, .patch = {}, .is_erasure = true};
+            co_await people_.change(erasure);
+        }
+        const bool is_erased = co_await attachments_.disk().when_erased();
+        if (is_erased) co_return no_content();
+        co_return JSONResponse::unavailable(
+            "the account is deleted, but its name is not erased yet");
     }
 
     void use_link(const JSONRequest& request, const Responder& respond) {

@@ -4,10 +4,11 @@
 #include "common/base/json_writer.h"
 #include "common/base/signature.h"
 #include "common/http/server/client_limits.h"
-#include "common/runtime/lifetime.h"
 #include "services/auction/api/answers.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/idempotency.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/api/written_object.h"
 #include "services/auction/proofs/bid_receipt.h"
 #include "services/auction/proofs/receipt_writer.h"
 
@@ -27,29 +28,21 @@ class ReceiptsHandler : public JSONRequestHandler {
     }
 
   private:
-    // A receipt whose journal is being read.
-    struct Draft {
-        AuctionId id = 0;
-        ReceiptWriter writer;
-        std::shared_ptr<const ArchivedAuction> archived;  // null if the lot is in the book
-        FairShare::Place place;
-        Responder respond;
-    };
-
     const AuctionBook& book() const { return house_.live().book(); }
 
     // ---- Keys -----------------------------------------------------------------------------------
 
     Response keys_response(int status) const {
-        std::string body = R"({"keys":[)";
-        const auto& keys = book().receipt_keys();
-        for (auto key = keys.rbegin(); key != keys.rend(); ++key) {
-            JSONObject members(body);
-            members.text("fingerprint", key->signer().fingerprint());
-            members.text("public_key", key->signer().public_key());
-            members.time("since", key->since_us());
-        }
-        return JSONResponse::rendered(status, body + "]}");
+        return object_response(status, [this](JSONObject& out) {
+            JSONList list = out.list("keys");
+            const auto& keys = book().receipt_keys();
+            for (auto key = keys.rbegin(); key != keys.rend(); ++key) {
+                JSONObject members = list.object();
+                members.text("fingerprint", key->signer().fingerprint());
+                members.text("public_key", key->signer().public_key());
+                members.time("since", key->since_us());
+            }
+        });
     }
 
     Response list_keys(const JSONRequest&) { return keys_response(200); }
@@ -96,67 +89,56 @@ class ReceiptsHandler : public JSONRequestHandler {
         return names;
     }
 
-    void read_receipt(const JSONRequest& request, const Responder& unnamed) {
-        if (const SubmitError missing = house_.not_caught_up(); missing != SubmitError::none) {
-            return unnamed(answer_for(missing));
-        }
+    Task<Response> read_receipt(JSONRequest request) {
+        require_caught_up(house_);
         const CallingAccount caller =
             find_account(request.caller(), book().accounts(), house_.clock().now_us());
         std::vector<std::string> names = names_of(caller, request);
         const AuctionId id = auction_id_of(request);
-        const Responder respond = naming_account(caller, unnamed);
+        name_account(caller, request);
         const Auction* const auction = house_.live().find(id);
-        if (auction == nullptr) return respond(JSONResponse::error(404, "auction not found"));
+        if (auction == nullptr) throw HTTPError(404, "auction not found");
         if (!auction->journal.is_kept()) {
-            return respond(JSONResponse::error(
-                404, "this auction has no proof, because it was created before Gavel kept proofs"));
+            throw HTTPError(
+                404, "this auction has no proof, because it was created before Gavel kept proofs");
         }
         // All guests in a hall share one IP address, so the limit is per account where there is
         // one.
-        auto place = drafts_.take(caller.role ? caller.name() : client_of(request));
+        const FairShare::Place place =
+            drafts_.take(caller.role ? caller.name() : client_of(request));
         if (place == nullptr) {
-            return respond(
-                JSONResponse::unavailable("too many receipts are being made, try again"));
+            co_return JSONResponse::unavailable("too many receipts are being made, try again");
         }
         const auto& generations = book().generations();
         ReceiptWriter writer(*auction, std::move(names), house_.log_id(),
                              generations.empty() ? "" : generations.rbegin()->second);
-        const auto draft = std::make_shared<Draft>(
-            Draft{id, std::move(writer), house_.live().archived(id), std::move(place), respond});
-        if (!book().receipt_keys().empty()) return continue_draft(draft);
+        const auto archived = house_.live().archived(id);  // null if the lot is in the book
         // There is no key yet if the house has logged no command since its upgrade, so add one
         // first.
-        house_.submit({.action = AddReceiptKey{}},
-                      lifetime_.guard([this, draft](SubmitError refusal, const Outcome* outcome) {
-                          if (outcome == nullptr) return draft->respond(answer_for(refusal));
-                          continue_draft(draft);
-                      }));
-    }
-
-    // A long journal is read in pieces, so that the event loop can serve bids in between.
-    void continue_draft(const std::shared_ptr<Draft>& draft) {
-        const Auction* auction = book().find(draft->id);
-        if (auction == nullptr && draft->archived != nullptr) auction = &draft->archived->auction;
-        if (auction == nullptr || book().receipt_keys().empty()) {
-            return draft->respond(JSONResponse::unavailable("the receipt cannot be made now"));
+        if (book().receipt_keys().empty()) {
+            const AddReceiptKey first_key{};
+            const LogResult added = co_await submit_command(house_, first_key);
+            if (!added.outcome) co_return answer_for(added.error);
         }
-        draft->writer.read_piece(*auction);
-        if (!draft->writer.finished()) {
-            house_.scheduler().call_after_ms(
-                pause_between_pieces_ms, lifetime_.guard([this, draft] { continue_draft(draft); }));
-            return;
+        // A long journal is read in pieces, so that the event loop can serve bids in between.
+        while (true) {
+            const Auction* lot = book().find(id);
+            if (lot == nullptr && archived != nullptr) lot = &archived->auction;
+            if (lot == nullptr || book().receipt_keys().empty()) {
+                co_return JSONResponse::unavailable("the receipt cannot be made now");
+            }
+            writer.read_piece(*lot);
+            if (writer.finished()) break;
+            co_await pause_ms(house_.scheduler(), pause_between_pieces_ms);
         }
-        if (!draft->writer.has_bids()) {
-            return draft->respond(JSONResponse::error(404, "you have no bid on this lot"));
-        }
+        if (!writer.has_bids()) throw HTTPError(404, "you have no bid on this lot");
         const SigningKey& key = book().receipt_keys().back().signer();
-        draft->respond(JSONResponse::rendered(200, signed_receipt(draft->writer.statement(), key)));
+        co_return JSONResponse::rendered(200, signed_receipt(writer.statement(), key));
     }
 
     AuctionHouse& house_;
     Submitter& submitter_;
     FairShare drafts_{limits::max_long_responses};
-    Lifetime lifetime_;
 };
 
 }  // namespace

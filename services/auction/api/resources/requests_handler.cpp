@@ -40,79 +40,56 @@ class RequestsHandler : public JSONRequestHandler {
         return value.get<std::int64_t>();
     }
 
-    static Response refusal_for(const Outcome& outcome) {
+    static Response render_note(const Outcome& outcome) {
+        if (outcome.code == OutcomeCode::noted) return no_content();
         if (outcome.code != OutcomeCode::key_reused) return answer_for(outcome, nullptr, 200, true);
         return JSONResponse::error({422, "key_reused"},
                                    "this request was already made with another credential, and "
                                    "only that credential can receive its secret again");
     }
 
-    // NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
-    void begin(const JSONRequest& request, const Responder& respond) {
+    Task<Response> begin(JSONRequest request) {
         const CallingAccount caller = caller_of(request);
         const bool returns_secret = Fields(request.object()).at("returns_secret").flag();
         const std::int64_t now_ms = number_in(request, "time_ms");
-        const auto first = std::make_shared<Outcome>();
-        const auto keep = [first](const Outcome& outcome) {
-            *first = outcome;
-            return outcome.code == OutcomeCode::noted ? no_content() : refusal_for(outcome);
-        };
-        const auto describe = [this, request, caller, now_ms, first, respond](Response noted) {
-            if (noted.status != 204) return respond(std::move(noted));
-            // The keys of the later steps could expire between this note and their own lookup.
-            constexpr int last_seconds = 60;
-            const std::int64_t left_ms =
-                limits::idempotency_keep_us / 1'000 - (now_ms - first->note);
-            if (std::abs(left_ms) < std::int64_t{last_seconds} * 1'000) {
-                return respond(JSONResponse::unavailable("this key is expiring", last_seconds));
-            }
-            const bool is_first = !noted.headers.find(replayed_header);
-            answer_with_notes(request, caller, *first, is_first, respond);
-        };
-        const Responder next(lifetime_.guard(describe));
-        try {
-            submitter_.submit(request, NoteRequest{now_ms, returns_secret ? caller.credential : 0},
-                              keep, next);
-        } catch (const HTTPError& error) {
-            next(JSONResponse::error(error));
+        const NoteRequest note{now_ms, returns_secret ? caller.credential : 0};
+        const Submitter::Submitted noted =
+            co_await submitter_.submit_for_outcome(request, note, render_note);
+        if (noted.response.status != 204) co_return noted.response;
+        const Outcome& first = noted.outcome;
+        // The keys of the later steps could expire between this note and their own lookup.
+        constexpr int last_seconds = 60;
+        const std::int64_t left_ms = limits::idempotency_keep_us / 1'000 - (now_ms - first.note);
+        if (std::abs(left_ms) < std::int64_t{last_seconds} * 1'000) {
+            co_return JSONResponse::unavailable("this key is expiring", last_seconds);
         }
-    }
-
-    void answer_with_notes(const JSONRequest& request, const CallingAccount& caller,
-                           const Outcome& first, bool is_first, const Responder& respond) {
+        const bool is_first = !noted.response.headers.find(replayed_header);
         const std::string end_key = std::string(request.header("Idempotency-Key").value_or("")) +
                                     '-' + std::to_string(first.index);
-        const nlohmann::json notes{{"index", first.index},
-                                   {"time_ms", first.note},
-                                   {"is_first", is_first},
-                                   {"end_key", end_key}};
-        if (is_first) return respond(JSONResponse(200, notes));
+        nlohmann::json notes{{"index", first.index},
+                             {"time_ms", first.note},
+                             {"is_first", is_first},
+                             {"end_key", end_key}};
+        if (is_first) co_return JSONResponse(200, notes);
         JSONRequest ending("POST", "/requests/end", "", request.headers());
         ending.headers().set("Idempotency-Key", end_key);
         ending.set_client(request.client());
-        submitter_.find_outcome(ending, caller, NoteRequest(),
-                                [notes, respond](SubmitError error, const Outcome* last) {
-                                    if (error != SubmitError::none)
-                                        return respond(answer_for(error));
-                                    nlohmann::json all = notes;
-                                    if (last != nullptr && last->code == OutcomeCode::noted)
-                                        all["result"] = last->note;
-                                    respond(JSONResponse(200, all));
-                                });
+        const NoteRequest any_result{};
+        const LogResult last = co_await submitter_.find_outcome(ending, caller, any_result);
+        if (last.error != SubmitError::none) co_return answer_for(last.error);
+        if (last.outcome && last.outcome->code == OutcomeCode::noted) {
+            notes["result"] = last.outcome->note;
+        }
+        co_return JSONResponse(200, notes);
     }
 
     void end(const JSONRequest& request, const Responder& respond) {
         caller_of(request);
-        const auto render = [](const Outcome& outcome) {
-            return outcome.code == OutcomeCode::noted ? no_content() : refusal_for(outcome);
-        };
-        submitter_.submit(request, NoteRequest{number_in(request, "result")}, render, respond);
+        submitter_.submit(request, NoteRequest{number_in(request, "result")}, render_note, respond);
     }
-    // NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
     AuctionHouse& house_;
     Submitter& submitter_;
-    Lifetime lifetime_;
 };
 
 }  // namespace

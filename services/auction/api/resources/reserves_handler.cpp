@@ -5,12 +5,13 @@
 #include <vector>
 
 #include "common/base/json.h"
-#include "common/base/json_text.h"
 #include "common/base/json_writer.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/auction_list.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/reserve_warning.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/api/written_object.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/contract/fields.h"
 #include "services/contract/input.h"
@@ -55,9 +56,9 @@ class ReservesHandler : public JSONRequestHandler {
         const bool is_own = book().accounts().is_one_person(rules.seller, caller.name());
         require(AccessMode::accounts, Right::close, caller,
                 is_own ? Relation::self : Relation::other);
-        std::string body = R"({"reserve":)";
-        if (rules.reserve) append_json_money(body, *rules.reserve);
-        return JSONResponse::rendered(200, body + (rules.reserve ? "}" : "null}"));
+        return object_response(200, [&rules](JSONObject& out) {
+            rules.reserve ? out.money("reserve", *rules.reserve) : out.null("reserve");
+        });
     }
 
     Response get_warning(const JSONRequest& request) {
@@ -72,14 +73,15 @@ class ReservesHandler : public JSONRequestHandler {
         if (warning == ReserveWarning::may_be_below) {
             return JSONResponse(200, {{"warning", "may_be_below_reserve"}});
         }
-        std::string body = R"({"warning":"below_reserve","reserve":)";
-        append_json_money(body, agreed_reserve(lot).value());
-        return JSONResponse::rendered(200, body + '}');
+        return object_response(200, [&lot](JSONObject& out) {
+            out.text("warning", "below_reserve");
+            out.money("reserve", agreed_reserve(lot).value());
+        });
     }
 
     // Lists the reserves that the caller may read: those of the lots of the requested sale or,
     // without a sale, those of the unfinished lots that belong to no sale.
-    void list_reserves(const JSONRequest& request, const Responder& respond) {
+    Task<Response> list_reserves(JSONRequest request) {
         const CallingAccount caller = caller_of(request);
         require(AccessMode::accounts, Right::close, caller, Relation::self);
         const SaleId sale_id = read_sale_query(request).value_or(0);
@@ -94,12 +96,12 @@ class ReservesHandler : public JSONRequestHandler {
         for (const auto& lot : book().auctions()) {
             if (lot->sale_id() == sale_id && (sale_id != 0 || !is_over(lot->status))) note(*lot);
         }
-        if (sale == nullptr) return respond(readable(*found, caller, page));
+        if (sale == nullptr) co_return readable(*found, caller, page);
         std::vector<AuctionId> archived = archived_lots(book(), *sale);
         std::erase_if(archived, [&page](AuctionId id) { return !page.contains(list_key(id)); });
-        visit_archived(house_, std::move(archived), note, [=, this](bool is_complete) {
-            respond(is_complete ? readable(*found, caller, page) : archive_unavailable());
-        });
+        const bool is_complete = co_await visit_archived_lots(house_, std::move(archived), note);
+        if (!is_complete) co_return archive_unavailable();
+        co_return readable(*found, caller, page);
     }
 
     Response readable(const Reserves& all, const CallingAccount& caller, ListPage page) const {
@@ -111,15 +113,11 @@ class ReservesHandler : public JSONRequestHandler {
                 ids.push_back(id);
             }
         }
-        std::string body = R"({"reserves":)";
-        {
-            JSONObject reserves(body);
-            for (const AuctionId id :
-                 page.select(std::move(ids), [](AuctionId one) { return list_key(one); })) {
-                reserves.money(std::to_string(id), all.at(id).amount);
-            }
-        }
-        return page.answer(body + '}');
+        ids = page.select(std::move(ids), [](AuctionId one) { return list_key(one); });
+        return page.answer(written_object([&](JSONObject& out) {
+            JSONObject reserves = out.object("reserves");
+            for (const AuctionId id : ids) reserves.money(std::to_string(id), all.at(id).amount);
+        }));
     }
 
     AuctionHouse& house_;

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "common/base/json_writer.h"
-#include "services/auction/api/answers.h"
 #include "services/auction/api/cards/found_json.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/decisions/restores.h"
@@ -72,7 +71,7 @@ class RestoreHandler : public JSONRequestHandler {
         out.flag("waiting", restore.is_waiting);
         out.flag("confirmed", !restore.is_unconfirmed);
         if (restore.backup_us == 0) {
-            out.begin("backup_time") += "null";
+            out.null("backup_time");
         } else {
             out.time("backup_time", restore.backup_us);
         }
@@ -99,14 +98,7 @@ class RestoreHandler : public JSONRequestHandler {
     }
 
     void confirm(const JSONRequest& request, const Responder& respond) {
-        const auto render = [this](const Outcome& outcome) {
-            if (outcome.code != OutcomeCode::accepted) {
-                return answer_for(outcome, nullptr, 200, true);
-            }
-            Response response = state();
-            response.headers.set("Gavel-Index", std::to_string(outcome.index));
-            return response;
-        };
+        const Render render = render_accepted([this](const Outcome&) { return state(); });
         submitter_.submit(request, read_restore_confirmation(Fields(request.object())), render,
                           respond);
     }

@@ -5,6 +5,7 @@
 #include "common/zones/time_zone.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/api/written_object.h"
 #include "services/auction/json/presentation_json.h"
 #include "services/auction/json/sale_fields.h"
 #include "services/contract/fields.h"
@@ -73,19 +74,20 @@ class SalesHandler : public JSONRequestHandler {
     Response list_sales(const JSONRequest& request) {
         const SaleView view{sales(), SaleExtent::in_list, is_by_staff(request),
                             courier_.takes_saved_cards()};
-        std::string body = R"({"sales":[)";
         ListPage page(request);
         std::vector<const Sale*> all;
         for (const auto& [id, sale] : sales().all()) all.push_back(&sale);
         const auto key_of = [](const Sale* sale) { return list_key(sale->id); };
-        for (const Sale* const sale : page.select(std::move(all), key_of)) {
-            append_sale(body, *sale, view);
-        }
+        const std::vector<const Sale*> selected = page.select(std::move(all), key_of);
         const AuctionBook& book = submitter_.house().live().book();
-        body += book.last_restore().is_waiting ? R"(],"restore_waiting":true)" : "]";
-        body += R"(,"has_lots_without_sale":)";
-        body += book.has_lots_without_sale() ? "true}" : "false}";
-        return page.answer(std::move(body));
+        return page.answer(written_object([&](JSONObject& out) {
+            {
+                JSONList list = out.list("sales");
+                for (const Sale* const sale : selected) append_sale(list.next(), *sale, view);
+            }
+            if (book.last_restore().is_waiting) out.flag("restore_waiting", true);
+            out.flag("has_lots_without_sale", book.has_lots_without_sale());
+        }));
     }
 
     Response get_sale(const JSONRequest& request) {
@@ -156,9 +158,9 @@ class SalesHandler : public JSONRequestHandler {
                          SaleExtent extent = SaleExtent::whole) const {
         const Sale* const sale = sales().find(id);
         if (sale == nullptr) return JSONResponse::error(404, no_sale_message);
-        std::string body = R"({"sale":)";
-        append_sale(body, *sale, {sales(), extent, is_for_staff, courier_.takes_saved_cards()});
-        return JSONResponse::rendered(status, body + '}');
+        const SaleView view{sales(), extent, is_for_staff, courier_.takes_saved_cards()};
+        return object_response(
+            status, [&](JSONObject& out) { append_sale(out.begin("sale"), *sale, view); });
     }
 
     Submitter& submitter_;

@@ -3,6 +3,7 @@
 
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/reserve_warning.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/settlements.h"
@@ -43,23 +44,23 @@ class SettlementHandler : public JSONRequestHandler {
         route("GET", "/settlement", internal(AnsweredBy::any_node),
               &SettlementHandler::list_settlement);
     }
-    ~SettlementHandler() override { *alive_ = false; }
 
   private:
-    void offer_lot(const JSONRequest& request, const Responder& respond) {
+    const AuctionBook& book() const { return house_.live().book(); }
+
+    Task<Response> offer_lot(JSONRequest request) {
         const AuctionId id = auction_id_of(request);
         OfferLot offer{id, read_bidder(request.object()),
                        read_seconds(request.object(), limits::max_lot_offer_seconds,
                                     limits::lot_offer_seconds)};
         if (const auto price = Fields(request.object()).find("price")) offer.price = price->money();
-        if (recall({id}, request, offer, respond)) return;
-        submitter_.submit(request, offer,
-                          with_reserve_warning(house_, request, price_of_last_offer,
-                                               submitter_.render_auction(request, 200)),
-                          respond);
+        co_await recall_lot(id, request, offer);
+        const Render render = with_reserve_warning(house_, request, price_of_last_offer,
+                                                   submitter_.render_auction(request, 200));
+        co_return co_await submitter_.submit(request, offer, render);
     }
 
-    void copy_lot(const JSONRequest& request, const Responder& respond) {
+    Task<Response> copy_lot(JSONRequest request) {
         const Fields fields(request.object());
         CopyLot copy{auction_id_of(request), read_bidder(request.object())};
         if (const auto price = fields.find("price")) copy.price = price->money();
@@ -70,11 +71,10 @@ class SettlementHandler : public JSONRequestHandler {
         } else if (fields.find("seconds")) {
             throw invalid_field("seconds", "seconds is allowed only with offer: true");
         }
-        if (recall({copy.auction_id}, request, copy, respond)) return;
-        submitter_.submit(request, copy,
-                          with_reserve_warning(house_, request, price_of_copy,
-                                               submitter_.render_auction(request, 201)),
-                          respond);
+        co_await recall_lot(copy.auction_id, request, copy);
+        const Render render = with_reserve_warning(house_, request, price_of_copy,
+                                                   submitter_.render_auction(request, 201));
+        co_return co_await submitter_.submit(request, copy, render);
     }
 
     template <bool accepts>
@@ -85,67 +85,53 @@ class SettlementHandler : public JSONRequestHandler {
             submitter_.render_auction(request, 200), respond);
     }
 
-    void correct(const JSONRequest& request, const Responder& respond) {
+    Task<Response> correct(JSONRequest request) {
         const AuctionId id = auction_id_of(request);
         CorrectAuction correction = read_correction(request.object());
         correction.auction_id = id;
-        if (recall({id}, request, correction, respond)) return;
+        co_await recall_lot(id, request, correction);
         Render render = submitter_.render_auction(request, 200);
         if (correction.kind == CorrectionKind::award) {
             render = with_reserve_warning(house_, request, hammer_price, std::move(render));
         }
-        submitter_.submit(request, std::move(correction), std::move(render), respond);
+        co_return co_await submitter_.submit(request, std::move(correction), std::move(render));
     }
 
-    void mark_settlement(const JSONRequest& request, const Responder& respond) {
+    Task<Response> mark_settlement(JSONRequest request) {
         const MarkSettlement marks = read_marks(request.object());
-        if (recall(marks.auctions, request, marks, respond)) return;
-        submitter_.submit(request, marks, render_count("changed"), respond);
+        co_await recall(marks.auctions, request.caller(), marks);
+        co_return co_await submitter_.submit(request, marks, render_count("changed"));
     }
 
-    // Recalls archived auctions into the book, so that the house can change them, and then handles
-    // the request again. Returns false, and does nothing, if all of them are in the book. Throws
-    // HTTPError if the caller may not send the action.
-    bool recall(const std::vector<AuctionId>& ids, const JSONRequest& request, Action action,
-                const Responder& respond) {
-        const AuctionBook& book = house_.live().book();
-        std::vector<AuctionId> left;
-        std::copy_if(ids.begin(), ids.end(), std::back_inserter(left),
-                     [&book](AuctionId id) { return book.may_have_left(id); });
-        if (left.empty()) return false;
-        if (const SubmitError missing = house_.not_caught_up(); missing != SubmitError::none) {
-            respond(answer_for(missing));
-            return true;
-        }
-        const auto caller =
-            find_account(request.caller(), book.accounts(), house_.clock().now_us());
-        authorize(action, caller, submitter_.mode(), book, nullptr);
-        recall_next(std::move(left), request, respond);
-        return true;
+    Task<> recall_lot(AuctionId id, const JSONRequest& request, Action action) {
+        return recall({id}, request.caller(), std::move(action));
     }
 
-    void recall_next(std::vector<AuctionId> ids, const JSONRequest& request,
-                     const Responder& respond) {
-        if (ids.empty()) return JSONRequestHandler::handle(JSONRequest(request), respond);
-        const AuctionId id = ids.back();
-        ids.pop_back();
-        house_.read_archived(
-            id, [this, id, ids = std::move(ids), request, respond](AuctionHouse::ArchiveRead read) {
-                if (read == AuctionHouse::ArchiveRead::unavailable)
-                    return respond(archive_unavailable());
-                if (read == AuctionHouse::ArchiveRead::absent) {
-                    return respond(JSONResponse::error(404, "auction not found"));
+    // Recalls archived auctions into the book, so that the house can change them. Ends when all of
+    // them are in the book. Throws HTTPError, also if the sender may not send the action.
+    Task<> recall(std::vector<AuctionId> ids, Caller sender, Action action) {
+        for (auto left = archived_among(ids); !left.empty(); left = archived_among(ids)) {
+            require_caught_up(house_);
+            const auto caller = find_account(sender, book().accounts(), house_.clock().now_us());
+            Action checked = action;
+            authorize(checked, caller, submitter_.mode(), book(), nullptr);
+            for (auto id = left.rbegin(); id != left.rend(); ++id) {
+                const AuctionHouse::ArchiveRead read = co_await read_archived_lot(house_, *id);
+                if (read == AuctionHouse::ArchiveRead::unavailable) {
+                    throw HTTPError(archive_unavailable());
                 }
-                const auto go_on = [this, alive = alive_, ids, request, respond](
-                                       SubmitError refusal, const Outcome*) {
-                    if (refusal != SubmitError::none || !*alive)
-                        return respond(answer_for(refusal));
-                    recall_next(ids, request, respond);
-                };
-                Command command;
-                command.action = RecallAuction{house_.live().archived(id)->state};
-                house_.submit(std::move(command), go_on);
-            });
+                if (read == AuctionHouse::ArchiveRead::absent)
+                    throw HTTPError(404, "auction not found");
+                RecallAuction recalled{house_.live().archived(*id)->state};
+                const LogResult logged = co_await submit_command(house_, std::move(recalled));
+                if (logged.error != SubmitError::none) throw HTTPError(answer_for(logged.error));
+            }
+        }
+    }
+
+    std::vector<AuctionId> archived_among(std::vector<AuctionId> ids) const {
+        std::erase_if(ids, [this](AuctionId id) { return !book().may_have_left(id); });
+        return ids;
     }
 
     // The gateway has already checked the caller's rights.
@@ -164,7 +150,6 @@ class SettlementHandler : public JSONRequestHandler {
 
     AuctionHouse& house_;
     Submitter& submitter_;
-    std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 
 }  // namespace

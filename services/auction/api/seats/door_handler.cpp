@@ -8,6 +8,7 @@
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/seats/seat_input.h"
 #include "services/auction/api/seats/seat_routes.h"
+#include "services/auction/api/written_object.h"
 #include "services/auction/book/guests/arrivals.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/contract/list_page.h"
@@ -55,23 +56,23 @@ class DoorHandler : public SeatRoutes {
         ListPage page;
     };
 
-    void list(const JSONRequest& request, const Responder& respond) {
+    Task<Response> list(JSONRequest request) {
         require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
-        search({sale_in(request), account_in(request, "party"), read_guest_query(request),
-                ListPage(request)},
-               respond);
+        const Search wanted{sale_in(request), account_in(request, "party"),
+                            read_guest_query(request), ListPage(request)};
+        while (true) {
+            const LedgerRead read = co_await read_seats(wanted.sale_id);
+            if (auto page = try_search(view_of(read), wanted)) co_return std::move(*page);
+            co_await next_turn(house_.scheduler());
+        }
     }
 
-    // NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
-    void search(const Search& wanted, const Responder& respond) {
-        with_seats(wanted.sale_id, respond, [=, this](const SeatView& view) {
-            if (const auto found = find_parties(view, wanted)) {
-                return respond(page_of_parties(view, *found, wanted.page));
-            }
-            house_.scheduler().post(lifetime_.guard([=, this] { search(wanted, respond); }));
-        });
+    // Nothing if it needs another turn.
+    std::optional<Response> try_search(const SeatView& view, const Search& wanted) {
+        const auto found = find_parties(view, wanted);
+        if (!found) return std::nullopt;
+        return page_of_parties(view, *found, wanted.page);
     }
-    // NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
     // 0 unless the search is for an account or a whole paddle.
     static AccountNumber exact_account(const SeatView& view, const Search& wanted) {
@@ -113,24 +114,25 @@ class DoorHandler : public SeatRoutes {
         const auto key_of = [](const PartyId& party) {
             return list_key(party.account, party.name);
         };
-        std::string body = R"({"parties":[)";
-        for (const PartyId& party : page.select(std::vector(all.begin(), all.end()), key_of)) {
-            view.append_party(body, party);
-        }
-        return page.answer(body + R"(],"counts":)" + json_text(head_count_json(view.seating())) +
-                           '}');
+        const auto selected = page.select(std::vector(all.begin(), all.end()), key_of);
+        return page.answer(written_object([&](JSONObject& out) {
+            {
+                JSONList parties = out.list("parties");
+                for (const PartyId& party : selected) view.append_party(parties.next(), party);
+            }
+            out.begin("counts") += json_text(head_count_json(view.seating()));
+        }));
     }
 
-    void arrive(const JSONRequest& request, const Responder& respond) {
+    Task<Response> arrive(const JSONRequest& request) {
         require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
         const RecordArrival arrival = read_arrival(sale_in(request), request.object());
-        const auto body = [arrival](const SeatView& view) {
+        const auto body = [arrival](JSONMembers& out, const SeatView& view) {
             const PartyId guest = arriving_party(view.seating(), view.accounts(), arrival);
-            std::string out = R"({"party":)";
-            view.append_party(out, view.party_of(guest));
-            return out + R"(,"counts":)" + json_text(head_count_json(view.seating())) + '}';
+            view.append_party(out.begin("party"), view.party_of(guest));
+            out.begin("counts") += json_text(head_count_json(view.seating()));
         };
-        submit(request.caller(), request, arrival.sale_id, arrival, body, respond);
+        return submit(request.caller(), request, arrival.sale_id, arrival, body);
     }
 
     PeopleSearch texts_;

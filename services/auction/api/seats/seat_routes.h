@@ -1,12 +1,11 @@
 #pragma once
 
 #include <functional>
-#include <memory>
 #include <optional>
-#include <string>
 
+#include "common/base/json_writer.h"
 #include "common/http/json_request_handler.h"
-#include "common/runtime/lifetime.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/seats/seat_view.h"
 #include "services/auction/api/submitter.h"
 
@@ -15,8 +14,7 @@ namespace gavel::auction {
 // What the handlers of seats and of the door have in common. Borrows its arguments.
 class SeatRoutes : public JSONRequestHandler {
   protected:
-    using WithSeats = std::function<void(const SeatView&)>;
-    using SeatsBody = std::function<std::string(const SeatView&)>;
+    using SeatsBody = std::function<void(JSONMembers&, const SeatView&)>;
 
     SeatRoutes(Submitter& submitter, People& people);
 
@@ -25,18 +23,16 @@ class SeatRoutes : public JSONRequestHandler {
     static std::optional<AccountNumber> account_in(const JSONRequest& request, const char* name);
     CallingAccount caller_of(const JSONRequest& request) const;
 
-    // Calls `then` once this node knows all people and has read the sale's ledger. If that fails,
-    // or if `then` throws HTTPError, it responds with the error.
-    void with_seats(SaleId id, const Responder& respond, WithSeats then);
-    // If the action is accepted, responds with `body` of the seats after it. Never throws
-    // HTTPError, so a callback can call it.
-    void submit(const Caller& sender, const JSONRequest& request, SaleId id, Action action,
-                const SeatsBody& body, const Responder& respond);
+    // Ends once this node knows all people and has read the sale's ledger. Both throw HTTPError.
+    Task<LedgerRead> read_seats(SaleId id);
+    SeatView view_of(const LedgerRead& read) const;
+    // If the action is accepted, `body` writes the response's members from the seats after it.
+    Task<Response> submit(Caller sender, JSONRequest request, SaleId id, Action action,
+                          SeatsBody body);
 
     AuctionHouse& house_;
     Submitter& submitter_;
     People& people_;
-    Lifetime lifetime_;
 };
 
 }  // namespace gavel::auction

@@ -63,9 +63,12 @@ void SeatView::append_seat(std::string& out, const Seat& seat) const {
 }
 
 std::string SeatView::seats_json(const SeatList& seats) const {
-    std::string list = "[";
-    for (const Seat* const seat : seats) append_seat(list, *seat);
-    return list + ']';
+    std::string text;
+    {
+        JSONList list(text);
+        for (const Seat* const seat : seats) append_seat(list.next(), *seat);
+    }
+    return text;
 }
 
 void SeatView::append_party(std::string& out, const PartyId& party) const {

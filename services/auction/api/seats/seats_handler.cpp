@@ -9,6 +9,7 @@
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/seats/seat_routes.h"
 #include "services/auction/api/seats/seat_texts.h"
+#include "services/auction/api/written_object.h"
 #include "services/auction/book/guests/arrivals.h"
 #include "services/contract/list_page.h"
 
@@ -45,18 +46,7 @@ class SeatsHandler : public SeatRoutes {
     }
 
   private:
-    struct Edit {
-        SeatEdits wanted;
-        Caller sender;
-        CallingAccount caller;
-        // The request without its body, because the log of a cluster keeps a hash of the body,
-        // with which a guessed name could be confirmed.
-        JSONRequest keys;
-        Responder respond;
-    };
-    using SharedEdit = std::shared_ptr<const Edit>;
-
-    void list(const JSONRequest& request, const Responder& respond) {
+    Task<Response> list(JSONRequest request) {
         const CallingAccount caller = caller_of(request);
         if (!caller.role) throw unauthorized(account_needed_message);
         std::optional<AccountNumber> buyer = account_in(request, "buyer");
@@ -66,10 +56,9 @@ class SeatsHandler : public SeatRoutes {
                 require(AccessMode::accounts, Right::desk, caller, Relation::other);
             }
         }
-        with_seats(sale_in(request), respond,
-                   [buyer, page = ListPage(request), respond](const SeatView& view) {
-                       respond(page_of_seats(view, buyer, page));
-                   });
+        const ListPage page(request);
+        const LedgerRead read = co_await read_seats(sale_in(request));
+        co_return page_of_seats(view_of(read), buyer, page);
     }
 
     static Response page_of_seats(const SeatView& view, std::optional<AccountNumber> buyer,
@@ -83,58 +72,73 @@ class SeatsHandler : public SeatRoutes {
         const std::string counts = seat_counts_json(view.seating(), seats);
         const auto key_of = [](const Seat* one) { return list_key(one->id.order, one->id.number); };
         const std::string selected = view.seats_json(page.select(std::move(seats), key_of));
-        return page.answer(R"({"seats":)" + selected + R"(,"counts":)" + counts + '}');
+        return page.answer(written_object([&](JSONObject& out) {
+            out.begin("seats") += selected;
+            out.begin("counts") += counts;
+        }));
     }
 
-    // NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
-    void change(const JSONRequest& request, const Responder& respond) {
-        if (const SubmitError missing = house_.not_caught_up(); missing != SubmitError::none) {
-            return respond(answer_for(missing));
-        }
+    Task<Response> change(JSONRequest request) {
+        require_caught_up(house_);
         const CallingAccount caller = caller_of(request);
         require(AccessMode::accounts, Right::bid, caller, Relation::self);
-        SeatEdits wanted = read_seat_edits(sale_in(request), request.object());
+        const SeatEdits wanted = read_seat_edits(sale_in(request), request.object());
+        const SaleId id = wanted.action.sale_id;
         Action action = wanted.action;
         authorize(action, caller, AccessMode::accounts, house_.live().book(), nullptr);
         if (house_.rules_version() < first_rules_version(action)) {
-            return respond(answer_for(SubmitError::old_node));
+            co_return answer_for(SubmitError::old_node);
         }
+        // The request without its body, because the log of a cluster keeps a hash of the body,
+        // with which a guessed name could be confirmed.
         JSONRequest keys(request.method(), request.target(), "", request.headers());
         keys.set_client(request.client());
-        const auto edit = std::make_shared<const Edit>(
-            Edit{std::move(wanted), request.caller(), caller, std::move(keys), respond});
-        const auto begin = [this, edit](SubmitError error, const Outcome* first) {
-            if (error != SubmitError::none) return edit->respond(answer_for(error));
-            if (first != nullptr) return submit_marks(edit);
-            with_seats(edit->wanted.action.sale_id, edit->respond,
-                       [this, edit](const SeatView& view) { store_texts(view, edit); });
+        const LogResult first = co_await submitter_.find_outcome(keys, caller, std::move(action));
+        if (first.error != SubmitError::none) co_return answer_for(first.error);
+        if (!first.outcome) {
+            const LedgerRead read = co_await read_seats(id);
+            People::Change records = checked_records(view_of(read), wanted, caller);
+            if (!records.edits.empty()) {
+                co_await people_.change(std::move(records));
+                // Nothing may be appended while the log is being applied.
+                co_await next_turn(house_.scheduler());
+            }
+        }
+        const SeatsBody body = [changed = wanted.texts](JSONMembers& out, const SeatView& view) {
+            SeatList seats;
+            for (const SeatTexts& texts : changed) {
+                if (const Seat* const seat = view.seating().find(texts.id)) seats.push_back(seat);
+            }
+            out.begin("seats") += view.seats_json(seats);
         };
-        submitter_.find_outcome(edit->keys, caller, std::move(action), lifetime_.guard(begin));
+        co_return co_await submit(request.caller(), keys, id, wanted.action, body);
     }
 
     // A guest must not learn which seats others have, so those count as unknown.
-    static std::optional<RefusedSeat> refusal_of(const SeatView& view, const Edit& edit) {
-        const PartyId own{view.accounts().holder_of(edit.caller.number)};
-        for (const SeatTexts& texts : edit.wanted.texts) {
+    static std::optional<RefusedSeat> refusal_of(const SeatView& view, const SeatEdits& wanted,
+                                                 const CallingAccount& caller) {
+        const PartyId own{view.accounts().holder_of(caller.number)};
+        for (const SeatTexts& texts : wanted.texts) {
             const Seat* const seat = view.seating().find(texts.id);
-            if (seat == nullptr || (seat->buyer != own && !works_at_desk(*edit.caller.role))) {
+            if (seat == nullptr || (seat->buyer != own && !works_at_desk(*caller.role))) {
                 return RefusedSeat{OutcomeCode::no_such_seat, texts.id};
             }
         }
-        return refused_seat(view.seating(), view.sale().guests, view.accounts(),
-                            edit.wanted.action);
+        return refused_seat(view.seating(), view.sale().guests, view.accounts(), wanted.action);
     }
 
-    void store_texts(const SeatView& view, const SharedEdit& edit) {
-        const std::vector<SeatTexts>& all = edit->wanted.texts;
-        if (const auto refused = refusal_of(view, *edit)) {
+    // Checks the whole request, and returns its edits of the buyers' records. Throws HTTPError.
+    People::Change checked_records(const SeatView& view, const SeatEdits& wanted,
+                                   const CallingAccount& caller) const {
+        const std::vector<SeatTexts>& all = wanted.texts;
+        if (const auto refused = refusal_of(view, wanted, caller)) {
             const auto position =
                 std::ranges::find(all, refused->seat, &SeatTexts::id) - all.begin();
             const std::uint64_t index = house_.live().book().last_index();
             Response response = answer_for(Outcome{index, refused->code}, nullptr, 200, true);
             response.headers.set(param_header,
                                  entry_path("seats", static_cast<std::size_t>(position)));
-            return edit->respond(std::move(response));
+            throw HTTPError(std::move(response));
         }
         std::map<AccountNumber, std::vector<SeatTexts>> by_buyer;
         for (std::size_t i = 0; i < all.size(); ++i) {
@@ -142,7 +146,6 @@ class SeatsHandler : public SeatRoutes {
             check_seat_texts(view, all[i], entry_path("seats", i));
             by_buyer[view.seating().find(all[i].id)->buyer.account].push_back(all[i]);
         }
-        if (by_buyer.empty()) return submit_marks(edit);
         People::Change records;
         for (const auto& entry : by_buyer) {
             records.edits[entry.first] = [&house = house_, sale = view.sale().id,
@@ -150,26 +153,8 @@ class SeatsHandler : public SeatRoutes {
                 return with_seat_texts(std::move(person), sale, texts, house.live().book().sales());
             };
         }
-        const auto go_on = [this, edit](const std::optional<HTTPError>& refusal, AccountNumber) {
-            if (refusal) return edit->respond(JSONResponse::error(*refusal));
-            // Nothing may be appended while the log is being applied.
-            house_.scheduler().post(lifetime_.guard([this, edit] { submit_marks(edit); }));
-        };
-        people_.change(std::move(records), lifetime_.guard(go_on));
+        return records;
     }
-
-    void submit_marks(const SharedEdit& edit) {
-        const auto body = [edit](const SeatView& view) {
-            SeatList seats;
-            for (const SeatTexts& texts : edit->wanted.texts) {
-                if (const Seat* const seat = view.seating().find(texts.id)) seats.push_back(seat);
-            }
-            return R"({"seats":)" + view.seats_json(seats) + '}';
-        };
-        const ChangeSeats& action = edit->wanted.action;
-        submit(edit->sender, edit->keys, action.sale_id, action, body, edit->respond);
-    }
-    // NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 };
 
 }  // namespace
