@@ -15,6 +15,7 @@ gavel_library(gavel_http_tls NORMAL FOLDER http/tls LINKS gavel_base gavel_loggi
 gavel_library(gavel_http_client NORMAL FOLDER http/client LINKS gavel_http gavel_http_tls)
 gavel_library(gavel_http_server FULL FOLDER http/server LINKS gavel_http gavel_http_tls)
 gavel_library(gavel_host LIGHT FOLDER host LINKS gavel_http_client gavel_http_server gavel_storage)
+gavel_library(gavel_programs LIGHT FOLDER programs LINKS gavel_runtime)
 gavel_library(gavel_postgres LIGHT FOLDER postgres LINKS gavel_http PkgConfig::libpq)
 gavel_library(gavel_web LIGHT FOLDER web LINKS gavel_http PkgConfig::cpp_httplib OpenSSL::SSL CURL::libcurl)
 gavel_library(gavel_mail LIGHT FOLDER mail LINKS gavel_http_client gavel_web CURL::libcurl)

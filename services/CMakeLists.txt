@@ -59,7 +59,7 @@ gavel_library(gavel_gateway MIXED FOLDER gateway gateway/lots gateway/house gate
   gateway/stream gateway/routes gateway/requests gateway/backend
   LINKS gavel_contract gavel_documentation PkgConfig::webp PkgConfig::turbojpeg)
 
-# Only these four libraries put folders together.
+# Only the libraries below put folders together.
 gavel_library(gavel_backup LIGHT FOLDER backup backup/origin backup/release_0_1
   LINKS gavel_auction_attachments gavel_raft_driver gavel_table_log_driver gavel_host
         PkgConfig::libarchive)
@@ -67,10 +67,13 @@ gavel_library(gavel_node LIGHT FOLDER node
   LINKS gavel_auction gavel_backup gavel_gateway gavel_two_phase_driver)
 gavel_library(gavel_compatibility LIGHT FOLDER compatibility compatibility/release_0_1
   LINKS gavel_auction gavel_raft_driver)
+gavel_library(gavel_settings LIGHT FOLDER settings settings/house LINKS gavel_node gavel_accounts)
+gavel_library(gavel_backup_jobs LIGHT FOLDER backup/off_site backup/schedule backup/restore backup/volumes
+  LINKS gavel_settings gavel_programs)
+gavel_library(gavel_setup LIGHT FOLDER setup LINKS gavel_backup_jobs)
 gavel_embed(gavel_catalogue gavel::demo ${PROJECT_SOURCE_DIR}/evaluation/catalogue *)
-gavel_library(gavel_runner LIGHT FOLDER runner runner/commands runner/package setup
-  settings settings/house backup/schedule backup/off_site backup/restore backup/volumes
-  LINKS gavel_catalogue gavel_compatibility
+gavel_library(gavel_runner LIGHT FOLDER runner runner/commands runner/package
+  LINKS gavel_catalogue gavel_compatibility gavel_setup
         gavel_node gavel_accounts gavel_bidding gavel_history ${listed_services} gavel_frontend)
 target_compile_definitions(gavel_runner PUBLIC GAVEL_VERSION="${PROJECT_VERSION}")
 

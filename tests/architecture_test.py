@@ -11,9 +11,12 @@ Allowed includes:
     common/           common
     services/contract/  common, services/contract
     services/NAME/    common, services/contract, services/NAME
-    services/backup/  common, consensus, services/contract, services/auction, services/backup
+    services/backup/  common, consensus, services/contract, services/auction, services/backup;
+                      its folders in BACKUP_JOBS: services/settings as well
     services/node/    the same, services/gateway and services/node
     services/compatibility/  common, consensus, services/contract, services/auction and itself
+    services/settings/  as services/node, and services/accounts and itself
+    services/setup/   the same, and itself
     services/runner/  everything but tests
     frontend/         common, frontend
     consensus/NAME/   a core file: the C++ standard library, common/base, consensus/NAME, and
@@ -26,6 +29,10 @@ A folder of services/auction includes no later one of AUCTION_LAYERS, and the ru
 include nothing of HTTP. A folder of the dashboard's views imports no later one of the table in
 frontend/README.md. A part of the book includes no higher one of the table in its README.md, which
 also lists the exceptions.
+
+The folders of BACKUP_JOBS need the settings, and the settings need a node and the rest of
+services/backup. So a service includes them only from services/setup, from services/runner, or from
+their own or a higher layer of BACKUP_JOBS.
 
 A file of consensus/NAME is a driver file when it lies in a folder `driver` or when its name has one
 of the words in DRIVER_WORDS. Some libraries are used in one place only: see LIBRARY_HOMES.
@@ -59,6 +66,7 @@ PAGE_SUFFIXES = {".css", ".html", ".js"}  # of the dashboard
 MAX_UPWARD_INCLUDES = 10  # in the book
 DRIVER_WORDS = {"client", "driver", "handler", "service", "storage", "store", "transport"}
 AUCTION_LAYERS = ("rules", "book", "json", "proofs", "house", "attachments", "cards", "api")
+BACKUP_JOBS = {"off_site": 1, "schedule": 2, "restore": 3, "volumes": 3}  # folder and layer
 
 # A library's headers, and the only folders that may include them.
 LIBRARY_HOMES = (
@@ -106,7 +114,7 @@ MACHINE_HOMES = (
     # Checks the network for `gavel publish`.
     "services/runner/package/",
     # The time limits of other programs, which the simulator never runs.
-    "services/runner/programs.cpp", "services/backup/off_site/restic.cpp",
+    "common/programs/programs.cpp", "services/backup/off_site/restic.cpp",
     # The countdown of a question in a terminal.
     "services/backup/restore/terminal.cpp",
 )
@@ -198,11 +206,14 @@ def allowed_folders(path: str) -> tuple[str, ...]:
         stored = ("common/", "consensus/", "services/contract/", "services/auction/",
                   "services/backup/")
         if parts[1] == "backup":
-            return stored
+            return (*stored, "services/settings/") if parts[2] in BACKUP_JOBS else stored
         if parts[1] == "compatibility":
             return ("common/", "consensus/", "services/contract/", "services/auction/", own)
         if parts[1] == "node":
             return (*stored, "services/gateway/", own)
+        if parts[1] in ("settings", "setup"):
+            return (*stored, "services/gateway/", "services/node/", "services/accounts/",
+                    "services/settings/", own)
         return ("common/", "services/contract/", own)
     if parts[0] in ("frontend", "evaluation"):
         return ("common/", parts[0] + "/")
@@ -214,7 +225,10 @@ def allowed_folders(path: str) -> tuple[str, ...]:
 
 
 def higher_layers(path: str) -> tuple[str, ...]:
-    """The folders that a file of the auction service must not include from."""
+    """The folders that a file must not include from, although allowed_folders() covers them."""
+    if path.startswith(("services/backup/", "services/node/", "services/settings/")):
+        own = BACKUP_JOBS.get(Path(path).parts[2], 0)
+        return tuple(f"services/backup/{job}/" for job, layer in BACKUP_JOBS.items() if layer > own)
     folders = tuple(f"services/auction/{layer}/" for layer in AUCTION_LAYERS)
     for place, folder in enumerate(folders):
         if path.startswith(folder):
@@ -613,6 +627,27 @@ class TheRules(unittest.TestCase):
             ("services/backup/x.cpp", '"services/node/y.h"', False),
             ("services/node/x.cpp", '"services/backup/y.h"', True),
             ("services/node/x.cpp", '"services/runner/y.h"', False),
+            ("services/node/x.cpp", '"services/backup/schedule/y.h"', False),
+            ("services/node/x.cpp", '"services/settings/y.h"', False),
+            ("services/backup/x.cpp", '"services/settings/y.h"', False),
+            ("services/backup/origin/x.cpp", '"services/backup/off_site/y.h"', False),
+            ("services/backup/off_site/x.cpp", '"services/backup/y.h"', True),
+            ("services/backup/off_site/x.cpp", '"services/settings/y.h"', True),
+            ("services/backup/off_site/x.cpp", '"services/backup/schedule/y.h"', False),
+            ("services/backup/schedule/x.cpp", '"services/backup/off_site/y.h"', True),
+            ("services/backup/schedule/x.cpp", '"services/setup/y.h"', False),
+            ("services/backup/restore/x.cpp", '"services/runner/y.h"', False),
+            ("services/backup/volumes/x.cpp", '"services/backup/restore/y.h"', True),
+            ("services/backup/schedule/x.cpp", '"services/backup/restore/y.h"', False),
+            ("services/settings/x.cpp", '"services/backup/y.h"', True),
+            ("services/settings/house/x.cpp", '"services/node/y.h"', True),
+            ("services/settings/x.cpp", '"services/backup/off_site/y.h"', False),
+            ("services/settings/x.cpp", '"services/setup/y.h"', False),
+            ("services/settings/x.cpp", '"services/runner/y.h"', False),
+            ("services/setup/x.cpp", '"services/backup/schedule/y.h"', True),
+            ("services/setup/x.cpp", '"services/settings/y.h"', True),
+            ("services/setup/x.cpp", '"services/runner/y.h"', False),
+            ("services/gateway/x.cpp", '"services/settings/y.h"', False),
             ("services/runner/x.cpp", '"services/history/y.h"', True),
             ("services/runner/x.cpp", '"consensus/raft/y.h"', True),
             ("services/runner/x.cpp", '"frontend/y.h"', True),

@@ -21,10 +21,10 @@
 #include "services/accounts/sign_in/provider.h"
 #include "services/auction/cards/stripe_settings.h"
 #include "services/backup/backup.h"
-#include "services/backup/off_site/off_site_settings.h"
 #include "services/contract/account.h"
 #include "services/contract/limits.h"
 #include "services/settings/house/page_settings.h"
+#include "services/settings/off_site_settings.h"
 
 namespace gavel {
 namespace auction {

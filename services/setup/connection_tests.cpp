@@ -7,7 +7,6 @@
 #include "services/accounts/mails/mails.h"
 #include "services/auction/cards/card_status.h"
 #include "services/auction/cards/stripe.h"
-#include "services/backup/off_site/off_site_error.h"
 
 namespace gavel {
 namespace {
@@ -65,17 +64,6 @@ Diagnosis test_stripe_key(const Settings& settings, const std::stop_token& cance
         if (has_failed) return {code_of(call, failure), call.message};
     }
     return {};
-}
-
-Diagnosis diagnose_off_site(const std::function<void()>& operation) {
-    try {
-        operation();
-        return {};
-    } catch (const off_site::Error& error) {
-        return {error.cause(), error.what()};
-    } catch (const std::exception& error) {
-        return {"other", error.what()};
-    }
 }
 
 }  // namespace gavel

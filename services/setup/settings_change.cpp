@@ -8,7 +8,7 @@
 #include "common/http/invalid_field.h"
 #include "common/http/response.h"
 #include "services/settings/house/page_settings.h"
-#include "services/setup/limits.h"
+#include "services/settings/limits.h"
 
 namespace gavel {
 namespace {

@@ -7,6 +7,7 @@
 #include "common/http/invalid_field.h"
 #include "common/metrics/metrics_page.h"
 #include "services/accounts/delivery/delivery_handler.h"
+#include "services/backup/off_site/off_site_error.h"
 #include "services/backup/off_site/repository.h"
 #include "services/backup/schedule/backup_place.h"
 #include "services/contract/input.h"
@@ -164,7 +165,7 @@ void SetupAgent::test_repository(const OffSiteSettings& tried, const Responder& 
         if (!known || known->log_id.empty()) return respond(JSONResponse::error(still_starting()));
         const auto work = [tried, house = *known,
                            data_dir = parts_.settings.data_dir](const std::stop_token& cancelled) {
-            return diagnose_off_site([&] {
+            return off_site::diagnose([&] {
                 off_site::Repository(tried, data_dir)
                     .test(house.log_id, !house.is_restore_waiting, cancelled);
             });

@@ -6,8 +6,8 @@
 #include "common/base/json.h"
 #include "services/backup/schedule/backup_pace.h"
 #include "services/backup/schedule/backup_record.h"
+#include "services/backup/schedule/limits.h"
 #include "services/settings/house/opened_setup.h"
-#include "services/setup/limits.h"
 #include "services/setup/settings_change.h"
 
 namespace gavel::schedule_tests {

@@ -5,10 +5,11 @@
 #include "common/base/json.h"
 #include "common/http/response.h"
 #include "services/backup/schedule/backup_record.h"
+#include "services/backup/schedule/limits.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/runner/package/system_files.h"
 #include "services/settings/house/saved_setup.h"
-#include "services/setup/limits.h"
+#include "services/settings/limits.h"
 #include "services/setup/settings_change.h"
 
 namespace gavel {

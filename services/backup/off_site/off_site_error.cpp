@@ -171,4 +171,15 @@ bool retries_in_vain(std::string_view output) {
     return false;
 }
 
+Diagnosis diagnose(const std::function<void()>& operation) {
+    try {
+        operation();
+        return {};
+    } catch (const Error& error) {
+        return {error.cause(), error.what()};
+    } catch (const std::exception& error) {
+        return {"other", error.what()};
+    }
+}
+
 }  // namespace gavel::off_site

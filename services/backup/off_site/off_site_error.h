@@ -1,12 +1,14 @@
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
 #include <utility>
 
-#include "services/backup/off_site/off_site_settings.h"
+#include "services/backup/diagnosis.h"
+#include "services/settings/off_site_settings.h"
 
 namespace gavel::off_site {
 
@@ -31,5 +33,8 @@ std::optional<Error> skipped_snapshot_in(std::string_view output, const OffSiteS
 
 // True if this output of a running restic shows that more retries will not help soon.
 bool retries_in_vain(std::string_view output);
+
+// Runs an operation on the off-site repository, and returns what it has thrown.
+Diagnosis diagnose(const std::function<void()>& operation);
 
 }  // namespace gavel::off_site

@@ -9,13 +9,13 @@
 
 #include "common/base/clock.h"
 #include "common/base/json.h"
+#include "common/programs/programs.h"
 #include "common/storage/files.h"
 #include "services/backup/backup_choice.h"
 #include "services/backup/backup_folder.h"
 #include "services/backup/off_site/key_file.h"
 #include "services/backup/off_site/limits.h"
 #include "services/backup/off_site/retention.h"
-#include "services/runner/programs.h"
 
 namespace gavel::off_site {
 namespace {

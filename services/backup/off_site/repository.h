@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "services/backup/off_site/off_site_error.h"
-#include "services/backup/off_site/off_site_settings.h"
 #include "services/backup/off_site/restic.h"
 #include "services/backup/off_site/snapshots.h"
+#include "services/settings/off_site_settings.h"
 
 namespace gavel::off_site {
 

@@ -12,11 +12,11 @@
 #include <string_view>
 #include <utility>
 
+#include "common/programs/programs.h"
 #include "common/storage/files.h"
+#include "services/backup/diagnosis.h"
 #include "services/backup/off_site/limits.h"
 #include "services/backup/off_site/off_site_error.h"
-#include "services/runner/programs.h"
-#include "services/setup/limits.h"
 
 namespace gavel::off_site {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "services/backup/off_site/off_site_settings.h"
+#include "services/settings/off_site_settings.h"
 
 namespace gavel::off_site {
 

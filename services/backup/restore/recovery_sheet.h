@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "services/backup/off_site/off_site_settings.h"
+#include "services/settings/off_site_settings.h"
 
 // The recovery sheet has a line for each setting of the off-site copy. Both functions throw
 // std::runtime_error.

@@ -6,13 +6,12 @@
 #include <ostream>
 #include <stdexcept>
 
+#include "common/programs/programs.h"
 #include "common/storage/exclusive_database.h"
 #include "services/backup/restore/restore_source.h"
 #include "services/backup/restore/restored_folder.h"
 #include "services/backup/stored_log.h"
 #include "services/backup/volumes/volume.h"
-#include "services/runner/package/system_files.h"
-#include "services/runner/programs.h"
 #include "services/settings/settings.h"
 
 namespace gavel {
@@ -30,7 +29,8 @@ bool is_for_installed_service(const Environment& environment, const Settings& se
     return ::geteuid() == 0 && std::getenv("SETTINGS_FILE") == nullptr &&
            environment.source_of("DATA_DIR") == Environment::Source::file &&
            environment.source_of("AUCTION_LOG") != Environment::Source::environment &&
-           settings.has_all_data() && settings.raft.join_url.empty() && is_service_installed() &&
+           settings.has_all_data() && settings.raft.join_url.empty() &&
+           is_service_installed("gavel.service") &&
            (settings.auction_database.empty() || !has_gavel_tables(settings.auction_database));
 }
 

@@ -5,8 +5,8 @@
 
 #include <stdexcept>
 
+#include "common/programs/programs.h"
 #include "services/backup/backup_folder.h"
-#include "services/runner/programs.h"
 #include "services/settings/house/outage_watch.h"
 #include "services/settings/house/saved_setup.h"
 

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "common/http/headers.h"
-#include "services/setup/limits.h"
+#include "services/settings/limits.h"
 
 namespace gavel::terminal {
 namespace {

@@ -9,7 +9,7 @@
 #include "common/http/piece_stream.h"
 #include "services/backup/backup_archive.h"
 #include "services/backup/schedule/backup_place.h"
-#include "services/setup/limits.h"
+#include "services/backup/schedule/limits.h"
 
 namespace gavel {
 

@@ -9,7 +9,7 @@
 #include "common/host/host.h"
 #include "common/http/response.h"
 #include "common/runtime/lifetime.h"
-#include "services/setup/connection_tests.h"
+#include "services/backup/diagnosis.h"
 
 namespace gavel {
 

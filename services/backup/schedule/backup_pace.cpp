@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "services/setup/limits.h"
+#include "services/backup/schedule/limits.h"
 
 namespace gavel {
 

@@ -13,11 +13,11 @@
 
 #include "common/host/host.h"
 #include "common/logging/logging.h"
+#include "common/programs/programs.h"
 #include "common/runtime/file_descriptor.h"
 #include "common/storage/exclusive_database.h"
+#include "services/backup/backup.h"
 #include "services/backup/backup_folder.h"
-#include "services/runner/programs.h"
-#include "services/setup/limits.h"
 
 namespace gavel {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "services/setup/connection_tests.h"
+#include "services/backup/diagnosis.h"
 
 // The folders into which the server backs up. All functions block.
 

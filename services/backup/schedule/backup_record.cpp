@@ -4,7 +4,7 @@
 
 #include "common/base/json.h"
 #include "services/backup/schedule/backup_pace.h"
-#include "services/setup/limits.h"
+#include "services/backup/schedule/limits.h"
 
 namespace gavel {
 namespace {

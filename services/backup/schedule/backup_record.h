@@ -4,7 +4,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
-#include "services/setup/connection_tests.h"
+#include "services/backup/diagnosis.h"
 
 namespace gavel {
 

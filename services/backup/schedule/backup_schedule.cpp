@@ -7,9 +7,9 @@
 #include "common/http/client/forwarding.h"
 #include "common/logging/logging.h"
 #include "services/backup/schedule/backup_place.h"
+#include "services/backup/schedule/limits.h"
 #include "services/contract/input.h"
 #include "services/settings/house/house_settings.h"
-#include "services/setup/limits.h"
 
 namespace gavel {
 namespace {

@@ -8,10 +8,12 @@
 #include "common/base/json.h"
 #include "common/logging/logging.h"
 #include "common/storage/exclusive_database.h"
+#include "services/backup/backup.h"
+#include "services/backup/off_site/off_site_error.h"
 #include "services/backup/off_site/repository.h"
 #include "services/backup/schedule/backup_pace.h"
 #include "services/backup/schedule/backup_place.h"
-#include "services/setup/limits.h"
+#include "services/backup/schedule/limits.h"
 
 namespace gavel {
 
@@ -37,7 +39,7 @@ struct OffSiteSchedule::CopyJob {
     void operator()(Result& result, const std::stop_token& cancelled) const {
         BackupCommand command(wanted.folder, cancelled);
         const std::int64_t before_us = repository->cpu_us();
-        const Diagnosis thrown = diagnose_off_site([&] { run(command, result, cancelled); });
+        const Diagnosis thrown = off_site::diagnose([&] { run(command, result, cancelled); });
         if (!thrown.cause.empty()) result.failure = thrown;
         result.conflict = repository->conflict(log_id);
         result.cpu_us = command.cpu_us() + repository->cpu_us() - before_us;
@@ -218,7 +220,7 @@ void OffSiteSchedule::clean_up() {
                       time_s = retention_clock_.now_s()](Result& result,
                                                          const std::stop_token& cancelled) {
         result.failure =
-            diagnose_off_site([&] { repository->clean_up(log_id, time_s, cancelled); });
+            off_site::diagnose([&] { repository->clean_up(log_id, time_s, cancelled); });
     };
     work_ = Work::clean_up;
     submit(writer(), job, [this](const Result& result) {
@@ -234,7 +236,7 @@ void OffSiteSchedule::try_restore() {
                       log_id = house_.log_id](Result& result, const std::stop_token& cancelled) {
         result.failure = test_room_for_copy(original, data_dir);
         if (!result.failure.cause.empty()) return;
-        result.failure = diagnose_off_site(
+        result.failure = off_site::diagnose(
             [&] { off_site::Repository(settings, data_dir).verify(log_id, cancelled); });
     };
     if (reader_ == nullptr) reader_ = host_.make_thread("trial restore", {.background = true});

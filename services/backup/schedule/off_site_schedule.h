@@ -10,9 +10,9 @@
 #include "common/host/host.h"
 #include "common/runtime/lifetime.h"
 #include "common/runtime/retention_clock.h"
-#include "services/backup/off_site/off_site_settings.h"
 #include "services/backup/schedule/backup_record.h"
 #include "services/backup/schedule/house_progress.h"
+#include "services/settings/off_site_settings.h"
 
 namespace gavel {
 namespace off_site {

@@ -8,10 +8,10 @@
 #include <system_error>
 
 #include "common/base/crypto.h"
+#include "common/programs/programs.h"
 #include "common/storage/files.h"
 #include "services/backup/schedule/backup_place.h"
 #include "services/runner/package/system_files.h"
-#include "services/runner/programs.h"
 
 // Unless a path in ReadWritePaths= is a mount point, systemd bind-mounts it in the service's mount
 // namespace. Linux does not propagate an unmount to a mount that has another one inside it. So if

@@ -18,11 +18,11 @@
 #include <utility>
 
 #include "common/http/network_address.h"
+#include "common/programs/programs.h"
 #include "common/runtime/file_descriptor.h"
 #include "common/storage/files.h"
 #include "common/web/certificate_probe.h"
 #include "services/runner/package/system_files.h"
-#include "services/runner/programs.h"
 #include "services/settings/settings.h"
 
 namespace gavel {

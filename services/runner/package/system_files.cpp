@@ -8,29 +8,17 @@
 #include <stdexcept>
 #include <string_view>
 #include <system_error>
-#include <utility>
 
+#include "common/programs/programs.h"
 #include "common/storage/files.h"
-#include "services/runner/programs.h"
 
 namespace gavel {
 
-bool is_service_installed() {
-    return run_program({"systemctl", "cat", "gavel.service"}).has_succeeded;
-}
-
 void require_root_and_package(const std::string& command) {
     if (::geteuid() != 0) throw std::runtime_error("this needs root: run sudo gavel " + command);
-    if (is_service_installed()) return;
+    if (is_service_installed("gavel.service")) return;
     throw std::runtime_error(
         "this needs the service gavel.service, which the Debian package installs");
-}
-
-void require_program(std::vector<std::string> arguments) {
-    std::string command;
-    for (const std::string& word : arguments) command.append(command.empty() ? "" : " ") += word;
-    const ProgramResult result = run_program(std::move(arguments));
-    if (!result.has_succeeded) throw std::runtime_error(command + " has failed:\n" + result.output);
 }
 
 std::string with_own_lines(std::string text, const std::string& lines) {

@@ -1,18 +1,14 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 // What the commands for root have in common. All functions throw std::runtime_error with a sentence
 // that says what to do.
 
 namespace gavel {
 
-bool is_service_installed();
 // Throws unless this process is root's, and the package's service is installed.
 void require_root_and_package(const std::string& command);
-// Runs a program that must succeed.
-void require_program(std::vector<std::string> arguments);
 
 // Edits the text of a file that other people also edit: puts `lines` between two comments that mark
 // them as Gavel's, replacing any such block. If `lines` is empty, the comments are removed too.

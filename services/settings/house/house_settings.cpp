@@ -10,7 +10,7 @@
 #include "services/settings/house/saved_setup.h"
 #include "services/settings/house/sealed_secrets.h"
 #include "services/settings/house/start_copy.h"
-#include "services/setup/limits.h"
+#include "services/settings/limits.h"
 
 namespace gavel {
 namespace {

@@ -14,7 +14,7 @@
 #include "services/auction/book/auction_book.h"
 #include "services/node/auction_node.h"
 #include "services/settings/house/house_settings.h"
-#include "services/setup/limits.h"
+#include "services/settings/limits.h"
 
 namespace gavel {
 namespace {

@@ -9,6 +9,10 @@
 
 namespace gavel {
 
+namespace limits {
+inline constexpr std::size_t max_program_output_bytes = 4'000;  // its end is kept
+}  // namespace limits
+
 // The executable of this process, also after an upgrade has replaced its file.
 inline constexpr const char* own_executable = "/proc/self/exe";
 
@@ -26,6 +30,12 @@ struct ProgramResult {
 // cancellation kills it. A program that cannot be started has not succeeded. Any thread.
 ProgramResult run_program(std::vector<std::string> arguments,
                           const std::stop_token& cancelled = {});
+
+// Runs a program that must succeed. Throws std::runtime_error with its command line and output.
+void require_program(std::vector<std::string> arguments);
+
+// True if systemd knows this unit, such as "caddy.service".
+bool is_service_installed(const std::string& unit);
 
 // How to run a program that works for the server in the background.
 struct Supervision {

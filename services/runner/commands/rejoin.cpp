@@ -1,4 +1,4 @@
-#include "services/backup/volumes/rejoin.h"
+#include "services/runner/commands/rejoin.h"
 
 #include <chrono>
 #include <cstdint>

@@ -1,4 +1,4 @@
-#include "services/runner/programs.h"
+#include "common/programs/programs.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -17,11 +17,11 @@
 #include <filesystem>
 #include <optional>
 #include <sstream>
+#include <stdexcept>
 #include <system_error>
 #include <utility>
 
 #include "common/runtime/file_descriptor.h"
-#include "services/setup/limits.h"
 
 namespace gavel {
 namespace {
@@ -221,6 +221,17 @@ ProgramResult run_to_its_end(std::vector<std::string> arguments, const Supervisi
 
 ProgramResult run_program(std::vector<std::string> arguments, const std::stop_token& cancelled) {
     return run_to_its_end(std::move(arguments), nullptr, cancelled);
+}
+
+void require_program(std::vector<std::string> arguments) {
+    std::string command;
+    for (const std::string& word : arguments) command.append(command.empty() ? "" : " ") += word;
+    const ProgramResult result = run_program(std::move(arguments));
+    if (!result.has_succeeded) throw std::runtime_error(command + " has failed:\n" + result.output);
+}
+
+bool is_service_installed(const std::string& unit) {
+    return run_program({"systemctl", "cat", unit}).has_succeeded;
 }
 
 ProgramResult run_supervised(std::vector<std::string> arguments, const Supervision& supervision,
