@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <limits>
 #include <utility>
 
 #include "common/base/json.h"
@@ -76,10 +75,10 @@ std::string BackupHandler::last_backup_path() const {
 }
 
 // The time is not in the log, or each backup would leave a new entry for the next one.
-void BackupHandler::note_backup(const JSONRequest& request, const Responder& respond) {
+Task<Response> BackupHandler::note_backup(const JSONRequest& request) {
     require_from_service(request);
     last_backup_s_ = host_.wall_clock_us() / 1'000'000;
-    on_disk(respond, [this, text = std::to_string(last_backup_s_)] {
+    return on_disk([this, text = std::to_string(last_backup_s_)] {
         host_.write_private_file(last_backup_path(), text);
         return no_content();
     });
@@ -91,85 +90,79 @@ void BackupHandler::append_to(MetricsPage& page) const {
                static_cast<double>(last_backup_s_));
 }
 
-void BackupHandler::when_current(const JSONRequest& request, const Responder& respond,
-                                 std::function<void(std::uint64_t last_index)> then) {
-    require_from_service(request);
+Task<std::uint64_t> BackupHandler::catch_up() {
     if (node_.log() == nullptr) throw HTTPError(503, node_.waits_for());
-    node_.log()->confirm(
-        lifetime_.guard([this, respond, then = std::move(then)](bool is_confirmed) {
-            if (!is_confirmed) {
-                return respond(JSONResponse::unavailable(
-                    "no majority confirmed in time that this node has all entries, try again"));
-            }
-            when_stored(node_.applied_index(), then);
-        }));
+    const auto confirm = [this](const Completion<bool>& done) { node_.log()->confirm(done); };
+    const bool is_confirmed = co_await task_from<bool>(confirm);
+    if (!is_confirmed) {
+        throw HTTPError(503,
+                        "no majority confirmed in time that this node has all entries, try again",
+                        {{"Retry-After", "1"}});
+    }
+    // A majority may have an entry on disk before this node does.
+    const std::uint64_t index = node_.applied_index();
+    while (node_.stored_index() < index) co_await pause_ms(host_.loop(), stored_check_ms);
+    co_return index;
 }
 
-// A majority may have an entry on disk before this node does.
-void BackupHandler::when_stored(std::uint64_t index,
-                                std::function<void(std::uint64_t last_index)> then) {
-    if (node_.stored_index() >= index) return then(index);
-    host_.loop().call_after_ms(
-        stored_check_ms,
-        lifetime_.guard([this, index, then = std::move(then)] { when_stored(index, then); }));
-}
-
-void BackupHandler::on_disk(const Responder& respond, std::function<Response()> read) {
+Task<Response> BackupHandler::on_disk(std::function<Response()> read) {
     if (disk_ == nullptr) disk_ = host_.make_thread("backup", {.background = true});
     const BlockingReads reads{host_.loop(), *disk_, "auction_service", "the log",
                               "too many backups are running, try again"};
-    reads.answer(respond, std::move(read));
+    return task_from<Response>(
+        [&](const Completion<Response>& done) { reads.answer(Responder(done), std::move(read)); });
 }
 
-void BackupHandler::send_log(const JSONRequest& request, const Responder& respond) {
-    const auto after =
-        request.query_number("after", std::numeric_limits<std::int64_t>::max()).value_or(0);
-    when_current(request, respond, [this, after, respond](std::uint64_t last) {
-        on_disk(respond, [&log = *node_.log(), after, last] { return log_page(log, after, last); });
-    });
+Task<Response> BackupHandler::send_log(JSONRequest request) {
+    const auto after = request.query_number("after", max_position).value_or(0);
+    require_from_service(request);
+    const std::uint64_t last = co_await catch_up();
+    const auto read = [&log = *node_.log(), after, last] { return log_page(log, after, last); };
+    co_return co_await on_disk(read);
 }
 
 // Events that are missing are made from the log, which must be complete for that.
-void BackupHandler::drop_log(const JSONRequest& request, const Responder& respond) {
+Task<Response> BackupHandler::drop_log(JSONRequest request) {
     require_from_service(request);
-    const auto through =
-        request.query_number("through", std::numeric_limits<std::int64_t>::max()).value_or(0);
+    const auto through = request.query_number("through", max_position).value_or(0);
     if (const auto why = not_ready_because_(); !why.empty()) throw HTTPError(503, why);
-    node_.log()->drop_entries(through, lifetime_.guard([respond](std::uint64_t first) {
-        if (first > 0) return respond(JSONResponse(200, {{"first", first}}));
-        respond(JSONResponse::error(409, "this log keeps all entries"));
-    }));
+    const auto drop = [&](const auto& done) { node_.log()->drop_entries(through, done); };
+    const std::uint64_t first = co_await task_from<std::uint64_t>(drop);
+    if (first == 0) throw HTTPError(409, "this log keeps all entries");
+    const nlohmann::json body{{"first", first}};
+    co_return JSONResponse(200, body);
 }
 
-void BackupHandler::send_state(const JSONRequest& request, const Responder& respond) {
-    when_current(request, respond, [this, respond](std::uint64_t) {
-        on_disk(respond, [this]() -> Response {
-            auto snapshot = node_.log()->read_snapshot();
-            if (!snapshot) return JSONResponse::error(404, "this node has no snapshot");
-            const auto next = [state =
-                                   std::make_shared<const std::string>(std::move(snapshot->state)),
-                               sent = std::size_t{0}](std::string& out) mutable {
-                out = state->substr(sent, limits::response_piece_bytes);
-                sent += out.size();
-                return sent < state->size() ? Piece::more : Piece::last;
-            };
-            auto response =
-                response_in_pieces(host_.loop(), "application/octet-stream", next, disk_.get());
-            response.headers.set(index_header, std::to_string(snapshot->index));
-            return response;
-        });
-    });
+Task<Response> BackupHandler::send_state(JSONRequest request) {
+    require_from_service(request);
+    co_await catch_up();
+    const auto read = [this]() -> Response {
+        auto snapshot = node_.log()->read_snapshot();
+        if (!snapshot) return JSONResponse::error(404, "this node has no snapshot");
+        const auto next = [state = std::make_shared<const std::string>(std::move(snapshot->state)),
+                           sent = std::size_t{0}](std::string& out) mutable {
+            out = state->substr(sent, limits::response_piece_bytes);
+            sent += out.size();
+            return sent < state->size() ? Piece::more : Piece::last;
+        };
+        auto response =
+            response_in_pieces(host_.loop(), "application/octet-stream", next, disk_.get());
+        response.headers.set(index_header, std::to_string(snapshot->index));
+        return response;
+    };
+    co_return co_await on_disk(read);
 }
 
-void BackupHandler::send_events(const JSONRequest& request, const Responder& respond) {
-    when_current(request, respond, [this, respond](std::uint64_t) {
-        on_disk(respond, [this] {
-            const std::string path = log_path_ + ".events";
-            return copy_response(host_.loop(), *disk_, path, [&path](const std::string& copy) {
-                copy_database(path, copy, CopySync::off);
-            });
+Task<Response> BackupHandler::send_events(JSONRequest request) {
+    require_from_service(request);
+    co_await catch_up();
+    const auto read = [this] {
+        const std::string path = log_path_ + ".events";
+        return copy_response(host_.loop(), *disk_, path, [&path](const std::string& copy) {
+            copy_database(path, copy, CopySync::off);
         });
-    });
+    };
+    co_return co_await on_disk(read);
 }
 
 }  // namespace gavel

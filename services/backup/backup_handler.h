@@ -8,7 +8,7 @@
 #include "common/host/host.h"
 #include "common/http/json_request_handler.h"
 #include "common/log/log_node.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 
 namespace gavel {
 
@@ -33,28 +33,27 @@ class BackupHandler : public JSONRequestHandler {
     // `not_ready_because`: returns "" if the node has all events.
     BackupHandler(Host& host, LogNode& node, std::string log_path,
                   std::function<std::string()> not_ready_because);
+    ~BackupHandler() override { request_tasks().clear(); }
 
     void append_to(MetricsPage& page) const;
 
   private:
-    void note_backup(const JSONRequest& request, const Responder& respond);
+    Task<Response> note_backup(const JSONRequest& request);
     std::string last_backup_path() const;
-    void send_log(const JSONRequest& request, const Responder& respond);
-    void drop_log(const JSONRequest& request, const Responder& respond);
-    void send_state(const JSONRequest& request, const Responder& respond);
-    void send_events(const JSONRequest& request, const Responder& respond);
-    // Calls `then` when this node has all acknowledged entries on its disk.
-    void when_current(const JSONRequest& request, const Responder& respond,
-                      std::function<void(std::uint64_t last_index)> then);
-    void when_stored(std::uint64_t index, std::function<void(std::uint64_t last_index)> then);
-    void on_disk(const Responder& respond, std::function<Response()> read);
+    Task<Response> send_log(JSONRequest request);
+    Task<Response> drop_log(JSONRequest request);
+    Task<Response> send_state(JSONRequest request);
+    Task<Response> send_events(JSONRequest request);
+    // Waits until this node has all acknowledged entries on its disk. The result is the index of
+    // the last one. Throws HTTPError 503.
+    Task<std::uint64_t> catch_up();
+    Task<Response> on_disk(std::function<Response()> read);
 
     Host& host_;
     LogNode& node_;
     const std::string log_path_;
     const std::function<std::string()> not_ready_because_;
     std::int64_t last_backup_s_ = 0;  // Unix time; 0: none is known
-    Lifetime lifetime_;
     std::unique_ptr<Executor> disk_;  // null until the first request
 };
 

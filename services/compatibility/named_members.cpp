@@ -40,8 +40,12 @@ bool has_member(const json& members, raft::NodeId id) {
 }  // namespace
 
 NamedMembers::NamedMembers(Host& host, JSONRequestHandler& node, raft::NodeSettings settings)
-    : host_(host), settings_(std::move(settings)), to_node_(host.loop(), node) {
-    node.router().decorate("POST", members_path, std::bind_front(&NamedMembers::add_member, this));
+    : host_(host),
+      settings_(std::move(settings)),
+      to_node_(host.loop(), node),
+      requests_(node.request_logger()) {
+    node.router().decorate("POST", members_path,
+                           std::bind_front(&NamedMembers::route_request, this));
 }
 
 std::unique_ptr<ServiceClient> NamedMembers::connect(const std::string& url) const {
@@ -52,9 +56,12 @@ std::unique_ptr<ServiceClient> NamedMembers::connect(const std::string& url) con
 // ---- The new node ----
 
 void NamedMembers::start_when_added(std::function<void()> start_node) {
-    start_node_ = std::move(start_node);
-    const auto read_status = [this](const ServiceResult& status) {
-        if (!text_member(object_in(status), "cluster_id").empty()) return start_node_();
+    tasks_.add(wait_until_added(std::move(start_node)));
+}
+
+Task<> NamedMembers::wait_until_added(std::function<void()> start_node) {
+    const ServiceResult status = co_await to_node_.call(by_house("GET", "/raft/status"));
+    if (text_member(object_in(status), "cluster_id").empty()) {
         service_logger("raft")->info(
             R"(node {0} waits to be added: send POST /raft/members {{"id": {0}, "url": "{1}"}} )"
             "to a member of the cluster",
@@ -62,44 +69,49 @@ void NamedMembers::start_when_added(std::function<void()> start_node) {
         for (const auto& [id, url] : settings_.peers) {
             if (id != settings_.id) peers_.push_back(connect(url));
         }
-        ask_peers();
-    };
-    to_node_.send(by_house("GET", "/raft/status"), lifetime_.guard(read_status));
+        for (;;) {
+            const bool is_added = co_await may_start();
+            if (is_added) break;
+            co_await pause_ms(host_.loop(), ask_again_ms);
+        }
+    }
+    start_node();
 }
 
 // A member whose log does not list the new node yet would refuse its requests, so the node waits
 // until all members that respond list it. The node also starts if its secret is refused (401), so
 // that it exits with that error instead of waiting forever.
-void NamedMembers::ask_peers() {
-    struct Round {
-        std::size_t missing = 0;
-        bool may_start = false;
-        bool must_wait = false;
-    };
-    const auto round = std::make_shared<Round>(Round{peers_.size()});
-    const auto count = [this, round](const ServiceResult& result) {
-        const json members = members_in(result);
-        if (has_member(members, settings_.id) || (result.ok() && result.response.status == 401)) {
-            round->may_start = true;
-        } else if (!members.empty()) {
-            round->must_wait = true;
-        }
-        if (--round->missing > 0) return;
-        if (round->may_start && !round->must_wait) return start_node_();
-        host_.loop().call_after_ms(ask_again_ms, lifetime_.guard([this] { ask_peers(); }));
-    };
+Task<bool> NamedMembers::may_start() {
+    std::vector<Task<ServiceResult>> calls;
     for (const auto& peer : peers_) {
         ServiceRequest request = by_house("GET", members_path);
         request.timeout_ms = ask_timeout_ms;
-        peer->send(std::move(request), lifetime_.guard(count));
+        calls.push_back(peer->call(std::move(request)));
     }
+    bool has_reason = false;
+    bool must_wait = false;
+    for (const Task<ServiceResult>& call : calls) {
+        const ServiceResult result = co_await call;
+        const json members = members_in(result);
+        if (has_member(members, settings_.id) || (result.ok() && result.response.status == 401)) {
+            has_reason = true;
+        } else if (!members.empty()) {
+            must_wait = true;
+        }
+    }
+    co_return has_reason && !must_wait;
 }
 
 // ---- The member that the operator asks ----
 
-void NamedMembers::add_member(const JSONRequest& request, const Responder& respond,
-                              const Router::Route& next) {
+void NamedMembers::route_request(const JSONRequest& request, const Responder& respond,
+                                 const Router::Route& next) {
     if (try_parse_json(request.body()).contains("disk_id")) return next.answer(request, respond);
+    requests_.answer(request, respond,
+                     [this](const JSONRequest& named) { return add_member(read_member(named)); });
+}
+
+raft::JoinRequest NamedMembers::read_member(const JSONRequest& request) const {
     require_from_service(request);
     const json id = request.object().value("id", json());
     raft::JoinRequest wanted;
@@ -118,41 +130,35 @@ void NamedMembers::add_member(const JSONRequest& request, const Responder& respo
     } catch (const std::invalid_argument& error) {
         throw bad_request(error.what());
     }
-    to_node_.send(by_house("GET", members_path),
-                  lifetime_.guard([this, wanted, respond](const ServiceResult& result) {
-                      if (!has_member(members_in(result), wanted.node_id)) {
-                          return greet(wanted, respond);
-                      }
-                      respond(JSONResponse::error(400, "the node is a member already"));
-                  }));
+    return wanted;
 }
 
-void NamedMembers::greet(raft::JoinRequest wanted, const Responder& respond) {
+Task<Response> NamedMembers::add_member(raft::JoinRequest wanted) {
+    const ServiceResult listed = co_await to_node_.call(by_house("GET", members_path));
+    if (has_member(members_in(listed), wanted.node_id)) {
+        throw bad_request("the node is a member already");
+    }
     if (std::exchange(is_greeting_, true)) {
-        return respond(JSONResponse::unavailable("another node is being added, ask again"));
+        co_return JSONResponse::unavailable("another node is being added, ask again");
     }
     new_node_ = connect(wanted.url);
-    auto add = [this, wanted = std::move(wanted), respond](const ServiceResult& result) mutable {
-        is_greeting_ = false;
-        const json identity = object_in(result);
-        wanted.disk_id = text_member(identity, "disk_id");
-        if (wanted.disk_id.empty()) {
-            return respond(JSONResponse::error(
-                409, "no node is waiting to join at " + wanted.url +
-                         "; start it with RAFT_JOIN=1, the cluster's secret and a new data "
-                         "folder, then add it"));
-        }
-        if (const json id = identity.value("node_id", json()); id != wanted.node_id) {
-            return respond(JSONResponse::error(409, "the node at " + wanted.url +
-                                                        " says that it is node " + json_text(id) +
-                                                        ", not " + std::to_string(wanted.node_id)));
-        }
-        ServiceRequest request = by_house("POST", members_path, json_text(wanted.to_json()));
-        request.timeout_ms = add_timeout_ms;
-        pass_on(to_node_, "auction service", std::move(request), respond);
-    };
     // The greeting carries no cluster id, so only a node that belongs to no cluster answers it.
-    new_node_->send(raft::hello_request({}, {}), lifetime_.guard(std::move(add)));
+    ServiceRequest greeting = raft::hello_request({}, {});
+    const json identity = object_in(co_await new_node_->call(std::move(greeting)));
+    is_greeting_ = false;
+    wanted.disk_id = text_member(identity, "disk_id");
+    if (wanted.disk_id.empty()) {
+        throw HTTPError(409, "no node is waiting to join at " + wanted.url +
+                                 "; start it with RAFT_JOIN=1, the cluster's secret and a new data "
+                                 "folder, then add it");
+    }
+    if (const json id = identity.value("node_id", json()); id != wanted.node_id) {
+        throw HTTPError(409, "the node at " + wanted.url + " says that it is node " +
+                                 json_text(id) + ", not " + std::to_string(wanted.node_id));
+    }
+    ServiceRequest request = by_house("POST", members_path, json_text(wanted.to_json()));
+    request.timeout_ms = add_timeout_ms;
+    co_return co_await pass_on(to_node_, "auction service", std::move(request));
 }
 
 }  // namespace gavel::compatibility

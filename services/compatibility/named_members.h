@@ -8,7 +8,8 @@
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
 #include "common/http/json_request_handler.h"
-#include "common/runtime/lifetime.h"
+#include "common/http/routing/request_tasks.h"
+#include "common/runtime/task.h"
 #include "consensus/raft/driver/raft_node.h"
 
 namespace gavel::compatibility {
@@ -27,20 +28,23 @@ class NamedMembers {
 
   private:
     std::unique_ptr<ServiceClient> connect(const std::string& url) const;
-    void ask_peers();
-    void add_member(const JSONRequest& request, const Responder& respond,
-                    const Router::Route& next);
+    Task<> wait_until_added(std::function<void()> start_node);
+    Task<bool> may_start();
+    void route_request(const JSONRequest& request, const Responder& respond,
+                       const Router::Route& next);
+    // Throws HTTPError unless a service has sent a valid request.
+    raft::JoinRequest read_member(const JSONRequest& request) const;
     // Asks the new node for its disk id, then asks the cluster to add it.
-    void greet(raft::JoinRequest wanted, const Responder& respond);
+    Task<Response> add_member(raft::JoinRequest wanted);
 
     Host& host_;
     const raft::NodeSettings settings_;
     InProcessServiceClient to_node_;
-    std::function<void()> start_node_;
     std::vector<std::unique_ptr<ServiceClient>> peers_;
     std::unique_ptr<ServiceClient> new_node_;
     bool is_greeting_ = false;  // new_node_ is in use
-    Lifetime lifetime_;
+    RequestTasks requests_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::compatibility

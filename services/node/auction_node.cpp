@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "common/base/json.h"
+#include "common/base/json_writer.h"
 #include "common/base/text.h"
 #include "common/http/headers.h"
 #include "common/http/json_request.h"
@@ -283,9 +284,7 @@ void AuctionNode::remove_member(const JSONRequest& request, const Responder& res
         if (member.id != leaving && member.is_voter && client != nullptr) staying.push_back(client);
     }
     if (!is_voter) staying.clear();
-    remove_after_copies(staying, respond, lifetime_.guard([&next, request, respond] {
-        next.answer(request, respond);
-    }));
+    tasks_.add(remove_after_copies(std::move(staying), request, respond, &next));
 }
 
 std::string AuctionNode::closed_because() const {
@@ -307,8 +306,13 @@ std::string AuctionNode::not_ready_because() const {
 Response AuctionNode::book(const JSONRequest&) {
     if (house_ == nullptr) return JSONResponse::unavailable(node_->waits_for());
     const auto& book = house_->live().book();
-    return JSONResponse::rendered(200, R"({"index":)" + std::to_string(book.last_index()) +
-                                           R"(,"book_sha256":")" + book_sha256(book) + "\"}");
+    std::string body;
+    {
+        JSONObject object(body);
+        object.number("index", static_cast<std::int64_t>(book.last_index()));
+        object.text("book_sha256", book_sha256(book));
+    }
+    return JSONResponse::rendered(200, std::move(body));
 }
 
 }  // namespace gavel

@@ -13,7 +13,7 @@
 #include "common/http/client/service_client.h"
 #include "common/http/json_request_handler.h"
 #include "common/log/log_node.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "consensus/raft/driver/raft_node.h"
 #include "consensus/table_log/driver/log_database.h"
 #include "services/auction/api/auction_handler.h"
@@ -146,7 +146,7 @@ class AuctionNode : public JSONRequestHandler {
     std::unique_ptr<SecondHouseGuard> second_house_;     // null unless the node begins alone
     std::unique_ptr<EventPublisher> publisher_;          // null without a database
     std::unique_ptr<LedgerPublisher> ledger_publisher_;  // likewise
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel

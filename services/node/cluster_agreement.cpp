@@ -61,40 +61,36 @@ void ClusterAgreement::exchange() {
     house_.clock().set_voters(voters);
     compare_rules();
     require_accounts_for_open_lots();
-    // The count starts at 1 and is decremented after all requests are sent, so that the round also
-    // ends if there are no other nodes.
-    const auto unanswered = std::make_shared<std::size_t>(1);
-    const bool is_guess = !house_.clock().is_running();
-    if (!is_guess || voters.empty()) spare_rounds_ = 0;
-    const auto count_answer = [this, unanswered, is_guess] {
-        if (--*unanswered == 0 && node_.leads()) {
-            has_asked_others_ = spare_rounds_ == 0;
-            if (spare_rounds_ > 0) --spare_rounds_;
-        }
-        if (is_guess && node_.leads()) house_.owner_changed();
-        if (!waits_for_others()) on_settled_();
-    };
-    for (const auto& member : members) {
-        auto* const client = node_.client(member.id);
-        if (client == nullptr) continue;
-        ServiceRequest request;
-        request.method = "POST";
-        request.target = "/clock";
-        request.timeout_ms = clock_exchange_ms;
-        request.body = json_text(nlohmann::json{{"log_time_us", house_.clock().now_us()},
-                                                {"log_time_is_guess", is_guess},
-                                                {"disputed_us", house_.clock().disputed_unix_us()},
-                                                {"agreed_rules_version", rules_.agreed()},
-                                                {"requires_accounts", requires_accounts()}});
-        auto read_answer = [this, id = member.id, sent_us = host_.loop().now_us(),
-                            count_answer](const ServiceResult& result) {
-            read_clock(id, sent_us, result);
-            count_answer();
-        };
-        ++*unanswered;
-        client->send(std::move(request), lifetime_.guard(std::move(read_answer)));
+    const auto round = std::make_shared<Round>(Round{.is_guess = !house_.clock().is_running()});
+    if (!round->is_guess || voters.empty()) spare_rounds_ = 0;
+    for (const auto& member : members) tasks_.add(ask(member.id, round));
+    count_answer(*round);
+}
+
+Task<> ClusterAgreement::ask(LogNode::Id node, std::shared_ptr<Round> round) {
+    ServiceClient* const client = node_.client(node);
+    if (client == nullptr) co_return;
+    const nlohmann::json values{{"log_time_us", house_.clock().now_us()},
+                                {"log_time_is_guess", round->is_guess},
+                                {"disputed_us", house_.clock().disputed_unix_us()},
+                                {"agreed_rules_version", rules_.agreed()},
+                                {"requires_accounts", requires_accounts()}};
+    ServiceRequest request{"POST", "/clock", json_text(values)};
+    request.timeout_ms = clock_exchange_ms;
+    const std::int64_t sent_us = host_.loop().now_us();
+    ++round->unanswered;
+    const ServiceResult result = co_await client->call(std::move(request));
+    read_clock(node, sent_us, result);
+    count_answer(*round);
+}
+
+void ClusterAgreement::count_answer(Round& round) {
+    if (--round.unanswered == 0 && node_.leads()) {
+        has_asked_others_ = spare_rounds_ == 0;
+        if (spare_rounds_ > 0) --spare_rounds_;
     }
-    count_answer();
+    if (round.is_guess && node_.leads()) house_.owner_changed();
+    if (!waits_for_others()) on_settled_();
 }
 
 void ClusterAgreement::read_clock(LogNode::Id node, std::int64_t sent_us,

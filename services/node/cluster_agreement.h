@@ -1,7 +1,9 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <set>
 
@@ -9,7 +11,7 @@
 #include "common/http/client/service_client.h"
 #include "common/http/json_request_handler.h"
 #include "common/log/log_node.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/node/common_rules.h"
 
 namespace gavel {
@@ -51,6 +53,16 @@ class ClusterAgreement : public JSONRequestHandler {
     bool waits_for_others() const;
 
   private:
+    // The messages of one exchange(). Each answer takes effect when it arrives.
+    struct Round {
+        bool is_guess;  // the time that they carry
+        // It starts at 1 and is decremented after all requests are sent, so that the round also
+        // ends if there are no other nodes.
+        std::size_t unanswered = 1;
+    };
+
+    Task<> ask(LogNode::Id node, std::shared_ptr<Round> round);
+    void count_answer(Round& round);
     Response clock(const JSONRequest& request);
     void read_clock(LogNode::Id node, std::int64_t sent_us, const ServiceResult& result);
     void report_clock(LogNode::Id node, std::int64_t offset_us, std::int64_t error_us);
@@ -70,7 +82,7 @@ class ClusterAgreement : public JSONRequestHandler {
     std::set<LogNode::Id> differing_clocks_;  // that were reported
     bool has_asked_others_ = false;           // as the leader; each node has answered or failed to
     bool has_marked_lots_ = false;            // as the leader; see RequireAccounts
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel

@@ -1,5 +1,6 @@
 #include "services/node/event_publisher.h"
 
+#include <exception>
 #include <optional>
 #include <string>
 #include <utility>
@@ -10,9 +11,16 @@
 namespace gavel {
 namespace {
 
-constexpr std::int64_t pause_ms = 1'000;
+constexpr std::int64_t between_batches_ms = 1'000;
 
 }  // namespace
+
+// An EventFeed::Page that owns its events.
+struct EventPublisher::Batch {
+    std::uint64_t index = 0;
+    std::uint32_t next_n = 0;
+    std::string events = {};
+};
 
 EventPublisher::EventPublisher(Host& host, auction::EventFeed& feed,
                                table_log::LogDatabase& database, std::function<bool()> is_owner)
@@ -21,50 +29,54 @@ EventPublisher::EventPublisher(Host& host, auction::EventFeed& feed,
       database_(database),
       is_owner_(std::move(is_owner)),
       thread_(host.make_thread("log-events", {.background = true})) {
-    continue_after_ms(0);
+    tasks_.add(run());
 }
 
-void EventPublisher::continue_after_ms(std::int64_t delay_ms) {
-    host_.loop().call_after_ms(delay_ms, lifetime_.guard([this] { read(); }));
-}
-
-void EventPublisher::read() {
-    if (!is_owner_()) {
-        next_n_ = 0;
-        return continue_after_ms(pause_ms);
+Task<> EventPublisher::run() {
+    for (std::int64_t delay_ms = 0;;) {
+        co_await pause_ms(host_.loop(), delay_ms);
+        const bool is_behind = co_await publish();
+        delay_ms = is_behind ? 0 : between_batches_ms;
     }
-    feed_.read(stored_index_, limits::max_feed_page_entries, limits::max_feed_wait_ms,
-               lifetime_.guard([this](const auction::EventFeed::Page& page) {
-                   if (page.unavailable) return continue_after_ms(pause_ms);
-                   store(page.part(stored_index_, next_n_));
-               }));
+}
+
+Task<std::optional<EventPublisher::Batch>> EventPublisher::read_batch() {
+    return task_from<std::optional<Batch>>([this](const auto& done) {
+        auto take = [done, after = stored_index_,
+                     from_n = next_n_](const auction::EventFeed::Page& page) {
+            if (page.unavailable) return done(std::nullopt);
+            const auction::EventFeed::Page part = page.part(after, from_n);
+            Batch batch{part.index, part.next_n};
+            part.append_events(batch.events);
+            done(std::move(batch));
+        };
+        feed_.read(stored_index_, limits::max_feed_page_entries, limits::max_feed_wait_ms,
+                   std::move(take));
+    });
 }
 
 // Another owner may have stored events meanwhile, or a failover of the database may have lost the
 // last ones. The database returns the index from which to continue.
-void EventPublisher::store(const auction::EventFeed::Page& page) {
-    auto done = lifetime_.guard(
-        [this, sent = page.index, next_n = page.next_n](std::optional<std::uint64_t> stored) {
-            next_n_ = stored == sent ? next_n : 0;
-            if (stored) stored_index_ = *stored;
-            const bool is_behind =
-                next_n_ != 0 || stored_index_ + limits::max_feed_page_entries < feed_.index();
-            continue_after_ms(stored && is_behind ? 0 : pause_ms);
-        });
-    std::string events;
-    page.append_events(events);
-    const bool is_queued =
-        thread_->submit([&loop = host_.loop(), &database = database_, done, after = stored_index_,
-                         through = page.index, events = std::move(events)] {
-            std::optional<std::uint64_t> stored;
-            try {
-                stored = database.store_events(after, through, events);
-            } catch (const std::exception& error) {
-                service_logger("log")->warn("events are not in the database yet: {}", error.what());
-            }
-            loop.post([done, stored]() mutable { done(stored); });
-        });
-    if (!is_queued) continue_after_ms(pause_ms);
+Task<bool> EventPublisher::publish() {
+    if (!is_owner_()) {
+        next_n_ = 0;
+        co_return false;
+    }
+    std::optional<Batch> batch = co_await read_batch();
+    if (!batch) co_return false;
+    auto store = [&database = database_, after = stored_index_, through = batch->index,
+                  events = std::move(batch->events)] {
+        return database.store_events(after, through, events);
+    };
+    next_n_ = 0;
+    try {
+        stored_index_ = co_await run_on(*thread_, host_.loop(), std::move(store));
+    } catch (const std::exception& error) {
+        service_logger("log")->warn("events are not in the database yet: {}", error.what());
+        co_return false;
+    }
+    if (stored_index_ == batch->index) next_n_ = batch->next_n;
+    co_return next_n_ != 0 || stored_index_ + limits::max_feed_page_entries < feed_.index();
 }
 
 }  // namespace gavel

@@ -3,9 +3,10 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 
 #include "common/host/host.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "consensus/table_log/driver/log_database.h"
 #include "services/auction/house/event_feed.h"
 
@@ -20,9 +21,13 @@ class EventPublisher {
                    std::function<bool()> is_owner);
 
   private:
-    void continue_after_ms(std::int64_t delay_ms);
-    void read();
-    void store(const auction::EventFeed::Page& page);
+    struct Batch;
+
+    Task<> run();
+    // Copies the next events. True if more of them are waiting.
+    Task<bool> publish();
+    // Nothing if the feed is unavailable.
+    Task<std::optional<Batch>> read_batch();
 
     Host& host_;
     auction::EventFeed& feed_;
@@ -31,7 +36,7 @@ class EventPublisher {
     std::uint32_t next_n_ = 0;        // see EventFeed::Page; after a failure the entry begins again
     std::uint64_t stored_index_ = 0;  // the database has the events up to it
     std::unique_ptr<Executor> thread_;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel

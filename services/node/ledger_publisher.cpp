@@ -1,6 +1,7 @@
 #include "services/node/ledger_publisher.h"
 
 #include <algorithm>
+#include <exception>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -23,11 +24,15 @@ LedgerPublisher::LedgerPublisher(Host& host, auction::AuctionHouse& house,
       database_(database),
       is_owner_(std::move(is_owner)),
       thread_(host.make_thread("log-ledgers", {.background = true})) {
-    continue_after_ms(between_passes_ms);
+    tasks_.add(run());
 }
 
-void LedgerPublisher::continue_after_ms(std::int64_t delay_ms) {
-    host_.loop().call_after_ms(delay_ms, lifetime_.guard([this] { publish(); }));
+Task<> LedgerPublisher::run() {
+    for (std::int64_t delay_ms = between_passes_ms;;) {
+        co_await pause_ms(host_.loop(), delay_ms);
+        const bool continues = co_await publish();
+        delay_ms = continues ? 0 : between_passes_ms;
+    }
 }
 
 std::optional<std::string> LedgerPublisher::take_changed() {
@@ -58,43 +63,43 @@ std::optional<std::string> LedgerPublisher::take_changed() {
     return parties;
 }
 
-void LedgerPublisher::publish() {
-    const auto go_on = [this](bool is_stored) {
-        if (!is_stored) progress_ = {};
-        continue_after_ms(is_stored ? 0 : between_passes_ms);
-    };
-    if (!is_owner_()) return go_on(false);
+Task<bool> LedgerPublisher::publish() {
+    if (!is_owner_()) {
+        progress_ = {};
+        co_return false;
+    }
     const std::uint64_t index = house_.live().book().last_index();
     if (progress_.sale == 0) progress_.pass_index = index;
     std::optional<std::string> parties = take_changed();
     if (!parties) {
+        const auto read_ledger = [this](const Completion<bool>& done) {
+            house_.ledgers().read(progress_.sale, [done](const auction::SalesWithLedgers* sales) {
+                done(sales != nullptr);
+            });
+        };
+        const bool was_read = co_await task_from<bool>(read_ledger);
         // Skip a ledger that cannot be read, so that it does not hold up the ledgers of later
         // sales.
-        const auto after_read = [this](const auction::SalesWithLedgers* sales) {
-            if (sales == nullptr) {
-                progress_ = {progress_.stored_index, progress_.stored_index, progress_.sale + 1};
-            }
-            continue_after_ms(0);
-        };
-        return house_.ledgers().read(progress_.sale, lifetime_.guard(after_read));
+        if (!was_read) {
+            progress_ = {progress_.stored_index, progress_.stored_index, progress_.sale + 1};
+        }
+        co_return true;
     }
     if (parties->empty()) {
         progress_ = {.stored_index = progress_.pass_index};
-        return continue_after_ms(between_passes_ms);
+        co_return false;
     }
-    const bool is_queued = thread_->submit([&loop = host_.loop(), &database = database_,
-                                            done = lifetime_.guard(go_on), index,
-                                            parties = std::move(*parties)] {
-        bool is_stored = false;
-        try {
-            database.store_ledgers(index, parties);
-            is_stored = true;
-        } catch (const std::exception& error) {
-            service_logger("log")->warn("invoices are not in the database yet: {}", error.what());
-        }
-        loop.post([done, is_stored]() mutable { done(is_stored); });
-    });
-    if (!is_queued) go_on(false);
+    auto store = [&database = database_, index, rows = std::move(*parties)] {
+        database.store_ledgers(index, rows);
+    };
+    try {
+        co_await run_on(*thread_, host_.loop(), std::move(store));
+    } catch (const std::exception& error) {
+        service_logger("log")->warn("invoices are not in the database yet: {}", error.what());
+        progress_ = {};
+        co_return false;
+    }
+    co_return true;
 }
 
 }  // namespace gavel

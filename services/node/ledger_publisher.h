@@ -7,7 +7,7 @@
 #include <string>
 
 #include "common/host/host.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "consensus/table_log/driver/log_database.h"
 #include "services/auction/house/auction_house.h"
 
@@ -24,8 +24,9 @@ class LedgerPublisher {
                     std::function<bool()> is_owner);
 
   private:
-    void continue_after_ms(std::int64_t delay_ms);
-    void publish();
+    Task<> run();
+    // Takes one step of a pass. False if the pass has ended or failed.
+    Task<bool> publish();
     // Returns the next parties of the pass; "" at its end. Nothing if the ledger of the pass's
     // present sale must be read from the archive first.
     std::optional<std::string> take_changed();
@@ -42,7 +43,7 @@ class LedgerPublisher {
     };
     Progress progress_;
     std::unique_ptr<Executor> thread_;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel

@@ -1,6 +1,5 @@
 #include "services/node/node_gate.h"
 
-#include <memory>
 #include <stdexcept>
 #include <utility>
 
@@ -120,12 +119,12 @@ Responder NodeGate::watch_forwarded(const Responder& respond) {
 // would end the requests that were forwarded to it.
 void NodeGate::leader_changed() {
     if (forwarded_.empty() || node_.owner() == 0) return;
-    house_.scheduler().call_after_ms(former_leader_patience_ms,
-                                     lifetime_.guard([this] { give_up_on_former_leaders(); }));
+    tasks_.add(give_up_on_former_leaders());
 }
 
-void NodeGate::give_up_on_former_leaders() {
-    if (node_.owner() == 0) return;
+Task<> NodeGate::give_up_on_former_leaders() {
+    co_await pause_ms(house_.scheduler(), former_leader_patience_ms);
+    if (node_.owner() == 0) co_return;
     // Copied, because a response can cause another request.
     const auto waiting = forwarded_;
     for (const auto& [serial, one] : waiting) {
@@ -134,8 +133,6 @@ void NodeGate::give_up_on_former_leaders() {
     }
 }
 
-// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
-
 // A leader that was cut off from the others may not know yet that another node has taken over. So
 // it confirms its leadership before it answers a linearizable request, and before it sends a
 // refusal that stale state could have caused.
@@ -143,20 +140,10 @@ void NodeGate::answer_as_leader(const JSONRequest& request, const Responder& res
                                 const Router::Route& route) {
     if (route.policy.node == AnsweredBy::confirmed_leader ||
         request.query("level") == "linearizable") {
-        return when_confirmed(respond, [this, request, respond, &route] {
-            if (node_.leads()) return answer_here(request, respond, route);
-            refuse_without_leader(respond);
-        });
+        return tasks_.add(answer_as_confirmed_leader(request, respond, &route));
     }
     auto hold = lifetime_.guard([this, respond, epoch = node_.log()->epoch()](Response refusal) {
-        const auto send = [this, respond, epoch,
-                           held = std::make_shared<Response>(std::move(refusal))] {
-            if (node_.leads() && node_.log()->epoch() == epoch) return respond(std::move(*held));
-            refuse_without_leader(respond);
-        };
-        // Deferred, because the refusal may be produced while the log is being applied.
-        house_.scheduler().post(
-            lifetime_.guard([this, respond, send] { when_confirmed(respond, send); }));
+        tasks_.add(confirm_refusal(std::move(refusal), respond, epoch));
     });
     const Responder checked([respond, hold = std::move(hold)](Response answer) mutable {
         if (may_be_outdated(answer)) return hold(std::move(answer));
@@ -165,12 +152,36 @@ void NodeGate::answer_as_leader(const JSONRequest& request, const Responder& res
     answer_here(request, checked, route);
 }
 
-void NodeGate::when_confirmed(const Responder& respond, std::function<void()> then) const {
-    node_.log()->confirm(lifetime_.guard([this, respond, then = std::move(then)](bool is_so) {
-        if (is_so) return then();
-        with_leader_header(respond)(
-            JSONResponse::unavailable("no majority confirmed the read in time, try again"));
-    }));
+Task<> NodeGate::answer_as_confirmed_leader(JSONRequest request, Responder respond,
+                                            const Router::Route* route) {
+    const bool is_confirmed = co_await confirm(respond);
+    if (!is_confirmed) co_return;
+    if (node_.leads()) {
+        answer_here(request, respond, *route);
+    } else {
+        refuse_without_leader(respond);
+    }
+}
+
+Task<> NodeGate::confirm_refusal(Response refusal, Responder respond, std::uint64_t epoch) {
+    // The refusal may be produced while the log is being applied.
+    co_await next_turn(house_.scheduler());
+    const bool is_confirmed = co_await confirm(respond);
+    if (!is_confirmed) co_return;
+    if (node_.leads() && node_.log()->epoch() == epoch) {
+        respond(std::move(refusal));
+    } else {
+        refuse_without_leader(respond);
+    }
+}
+
+Task<bool> NodeGate::confirm(Responder respond) const {
+    const auto ask = [this](const Completion<bool>& done) { node_.log()->confirm(done); };
+    const bool is_confirmed = co_await task_from<bool>(ask);
+    if (is_confirmed) co_return true;
+    with_leader_header(respond)(
+        JSONResponse::unavailable("no majority confirmed the read in time, try again"));
+    co_return false;
 }
 
 void NodeGate::read(const JSONRequest& request, const Responder& respond,
@@ -188,9 +199,7 @@ void NodeGate::read(const JSONRequest& request, const Responder& respond,
     // A read that does not say how current it must be should not notice the leader's batching.
     if (node_.log()->may_lack_deferred() && !request.query("level") &&
         !request.query("min_index")) {
-        node_.log()->fetch_deferred(lifetime_.guard(
-            [this, request, respond, &route] { answer_here(request, respond, route); }));
-        return;
+        return tasks_.add(read_after_deferred(request, respond, &route));
     }
     // If this node has not applied the client's write (`min_index`) yet, it catches up in the same
     // way as for a linearizable read.
@@ -201,9 +210,20 @@ void NodeGate::read(const JSONRequest& request, const Responder& respond,
         answer_here(request, respond, route);
         return;
     }
-    when_confirmed(respond,
-                   [this, request, respond, &route] { answer_here(request, respond, route); });
+    tasks_.add(read_confirmed(request, respond, &route));
 }
-// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
+
+Task<> NodeGate::read_after_deferred(JSONRequest request, Responder respond,
+                                     const Router::Route* route) {
+    const auto fetch = [this](const Completion<>& done) { node_.log()->fetch_deferred(done); };
+    co_await task_from(fetch);
+    answer_here(request, respond, *route);
+}
+
+Task<> NodeGate::read_confirmed(JSONRequest request, Responder respond,
+                                const Router::Route* route) {
+    const bool is_confirmed = co_await confirm(respond);
+    if (is_confirmed) answer_here(request, respond, *route);
+}
 
 }  // namespace gavel

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -9,6 +8,7 @@
 #include "common/http/routing/router.h"
 #include "common/log/log_node.h"
 #include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/node/cluster_agreement.h"
 
 namespace gavel {
@@ -51,7 +51,7 @@ class NodeGate {
 
     // Wraps `respond`, so that the request is in `forwarded_` until the leader's response arrives.
     Responder watch_forwarded(const Responder& respond);
-    void give_up_on_former_leaders();
+    Task<> give_up_on_former_leaders();
     void read(const JSONRequest& request, const Responder& respond, const Router::Route& route);
     void answer_at_leader(const JSONRequest& request, const Responder& respond,
                           const Router::Route& route);
@@ -59,8 +59,14 @@ class NodeGate {
                           const Router::Route& route);
     void answer_here(const JSONRequest& request, const Responder& respond,
                      const Router::Route& route) const;
-    // Calls `then` when this node has applied all acknowledged writes, or else responds with 503.
-    void when_confirmed(const Responder& respond, std::function<void()> then) const;
+    Task<> answer_as_confirmed_leader(JSONRequest request, Responder respond,
+                                      const Router::Route* route);
+    // Sends the refusal if this node is still the leader of that epoch.
+    Task<> confirm_refusal(Response refusal, Responder respond, std::uint64_t epoch);
+    Task<> read_after_deferred(JSONRequest request, Responder respond, const Router::Route* route);
+    Task<> read_confirmed(JSONRequest request, Responder respond, const Router::Route* route);
+    // True when this node has applied all acknowledged writes. Else it has responded with 503.
+    Task<bool> confirm(Responder respond) const;
     Responder with_leader_header(const Responder& respond) const;
     void refuse_without_leader(const Responder& respond) const;
 
@@ -71,7 +77,8 @@ class NodeGate {
     // By a serial number. The queues of the nodes' clients limit its size.
     std::map<std::uint64_t, Forwarded> forwarded_;
     std::uint64_t last_forwarded_ = 0;
-    Lifetime lifetime_;
+    Lifetime lifetime_;  // for the responders that bids pass
+    Tasks tasks_;
 };
 
 }  // namespace gavel

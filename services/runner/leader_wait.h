@@ -2,7 +2,7 @@
 
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 
 namespace gavel {
 
@@ -18,12 +18,13 @@ class LeaderWait {
     bool is_quiet() const { return is_quiet_; }
 
   private:
-    void ask();
+    Task<> warn_if_late();
+    Task<> wait_for_leader();
 
     Scheduler& loop_;
     ServiceClient& auctions_;
     bool is_quiet_ = true;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel

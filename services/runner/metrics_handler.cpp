@@ -48,23 +48,17 @@ void MetricsHandler::handle(JSONRequest&& request, Responder respond) const {
     }
 }
 
-void MetricsHandler::read(const JSONRequest& request, const Responder& respond) {
+Task<Response> MetricsHandler::read(JSONRequest request) {
     const Caller& caller = request.caller();
-    if (request.is_from_service() || caller.is_house) return respond(metrics_response(text_()));
+    if (request.is_from_service() || caller.is_house) co_return metrics_response(text_());
     if (!caller.credential) {
         throw unauthorized("metrics need an operator's or auditor's token");
     }
     ServiceRequest question = following(request, "GET", "/caller");
     question.timeout_ms = question_timeout_ms;
-    auto answered = [this, respond, credential = *caller.credential](const ServiceResult& answer) {
-        try {
-            check_caller(credential, answer);
-            respond(metrics_response(text_()));
-        } catch (const HTTPError& refusal) {
-            respond(JSONResponse::error(refusal));
-        }
-    };
-    auctions_.send(std::move(question), lifetime_.guard(std::move(answered)));
+    const ServiceResult answer = co_await auctions_.call(std::move(question));
+    check_caller(*caller.credential, answer);
+    co_return metrics_response(text_());
 }
 
 void MetricsHandler::check_caller(const Digest& credential, const ServiceResult& answer) {

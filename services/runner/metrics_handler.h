@@ -7,7 +7,7 @@
 #include "common/base/crypto.h"
 #include "common/http/client/service_client.h"
 #include "common/http/json_request_handler.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 
 namespace gavel {
 
@@ -24,7 +24,7 @@ class MetricsHandler : public JSONRequestHandler {
     void handle(JSONRequest&& request, Responder respond) const override;
 
   private:
-    void read(const JSONRequest& request, const Responder& respond);
+    Task<Response> read(JSONRequest request);
     // `answer` is that of `GET /caller`. Throws HTTPError unless the caller may read the metrics.
     void check_caller(const Digest& credential, const ServiceResult& answer);
 
@@ -32,7 +32,6 @@ class MetricsHandler : public JSONRequestHandler {
     ServiceClient& auctions_;
     const std::function<std::string()> text_;
     std::set<Digest> readers_;  // credentials that could read the metrics at their last request
-    Lifetime lifetime_;
 };
 
 }  // namespace gavel

@@ -40,7 +40,7 @@ Transactions::Transactions(Parts parts) : parts_(std::move(parts)), loop_(parts_
         parts_.routes.decorate("GET", pattern,
                                std::bind_front(&Transactions::read_transactions, this));
     }
-    loop_.call_after_ms(watch_ms, lifetime_.guard([this] { watch(); }));
+    tasks_.add(watch());
 }
 
 Transactions::~Transactions() {
@@ -49,16 +49,15 @@ Transactions::~Transactions() {
 
 // ---- Finding the records -----------------------------------------------------------------------
 
-void Transactions::watch() {
-    const auto again = [this] {
-        loop_.call_after_ms(watch_ms, lifetime_.guard([this] { watch(); }));
-    };
-    begin();
-    if (stage_ == Stage::not_needed) return;
-    if (stage_ != Stage::disk_is_read) return again();
-    find_records([this, again] {
-        if (complete_transactions()) again();
-    });
+Task<> Transactions::watch() {
+    for (;;) {
+        co_await pause_ms(loop_, watch_ms);
+        begin();
+        if (stage_ == Stage::not_needed) co_return;
+        if (stage_ != Stage::disk_is_read) continue;
+        co_await find_records();
+        if (!complete_transactions()) co_return;
+    }
 }
 
 // Waits until the book is current, because only then has it applied all committed entries of
@@ -72,16 +71,11 @@ void Transactions::begin() {
         return item.second.fingerprint != 0 && item.second.details.participants.empty();
     });
     stage_ = is_needed ? Stage::reading_disk : Stage::not_needed;
-    if (!is_needed) return;
-    const auto take = lifetime_.guard([this](const json& records) {
-        stage_ = Stage::disk_is_read;
-        wait_until_us_ = loop_.now_us() + coordinator_wait_us;
-        if (records.empty()) coordinators_ = parts_.connect_coordinators();
-        if (coordinators_ == nullptr) records_ = records;
-    });
-    disk_ = parts_.host.make_thread("release-0.1", {.background = true});
-    // This cannot fail, because the queue of a new thread is empty.
-    static_cast<void>(disk_->submit([this, take, last_index = book.last_index()] {
+    if (is_needed) tasks_.add(read_disk(book.last_index()));
+}
+
+Task<> Transactions::read_disk(std::uint64_t last_index) {
+    const auto read = [this, last_index] {
         json records = json::array();
         try {
             if (!parts_.cluster_log_path.empty()) {
@@ -92,23 +86,25 @@ void Transactions::begin() {
             service_logger("auction_service")
                 ->error("cannot read the transactions of release 0.1: {}", error.what());
         }
-        loop_.post([take = take, records]() mutable { take(records); });
-    }));
+        return records;
+    };
+    disk_ = parts_.host.make_thread("release-0.1", {.background = true});
+    json found = co_await run_on(*disk_, loop_, read);
+    stage_ = Stage::disk_is_read;
+    wait_until_us_ = loop_.now_us() + coordinator_wait_us;
+    if (found.empty()) coordinators_ = parts_.connect_coordinators();
+    if (coordinators_ == nullptr) records_ = std::move(found);
 }
 
-void Transactions::find_records(std::function<void()> then) {
-    if (records_) return then();
+Task<> Transactions::find_records() {
+    if (records_) co_return;
     ServiceRequest request = by_house("GET", records_path);
     request.timeout_ms = coordinator_timeout_ms;
-    coordinators_->send(
-        std::move(request),
-        lifetime_.guard([this, then = std::move(then)](const ServiceResult& result) {
-            json records = try_parse_json(result.response.body);
-            if (result.ok() && result.response.status == 200 && records.is_array()) {
-                records_ = std::move(records);
-            }
-            then();
-        }));
+    const ServiceResult result = co_await coordinators_->call(std::move(request));
+    json records = try_parse_json(result.response.body);
+    if (result.ok() && result.response.status == 200 && records.is_array()) {
+        records_ = std::move(records);
+    }
 }
 
 // Calling this repeatedly is safe: a decision that is appended twice takes effect only once.
@@ -145,21 +141,19 @@ void Transactions::read_transactions(const JSONRequest& request, const Responder
     if (!is_for_records || stage_ == Stage::starting || stage_ == Stage::not_needed) {
         return next.answer(request, respond);
     }
-    if (stage_ == Stage::reading_disk) {
-        loop_.call_after_ms(read_again_ms, lifetime_.guard([this, request, respond, &next] {
-            read_transactions(request, respond, next);
-        }));
-        return;
-    }
-    find_records([this, request, respond, &next] {
-        auto add = lifetime_.guard([this, request](Response& response) {
-            if (records_ && !records_->empty()) add_records(request, response);
-        });
-        next.answer(request, Responder([add, respond](Response response) mutable {
-                        add(response);
-                        respond(std::move(response));
-                    }));
-    });
+    tasks_.add(answer_with_records(request, respond, &next));
+}
+
+Task<> Transactions::answer_with_records(JSONRequest request, Responder respond,
+                                         const Router::Route* next) {
+    while (stage_ == Stage::reading_disk) co_await pause_ms(loop_, read_again_ms);
+    co_await find_records();
+    const auto ask_node = [&](const Completion<Response>& done) {
+        next->answer(request, Responder(done));
+    };
+    Response response = co_await task_from<Response>(ask_node);
+    if (records_ && !records_->empty()) add_records(request, response);
+    respond(std::move(response));
 }
 
 // Adds the records of release 0.1 to the node's response. The node has already validated the

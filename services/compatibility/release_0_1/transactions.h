@@ -11,7 +11,7 @@
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
 #include "common/http/routing/router.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 
 namespace gavel::auction {
 class AuctionHouse;
@@ -44,15 +44,17 @@ class Transactions {
   private:
     enum class Stage : std::uint8_t { starting, not_needed, reading_disk, disk_is_read };
 
-    void watch();
+    Task<> watch();
     void begin();
-    // Asks the coordinators if this machine has no records, then calls `then`.
-    void find_records(std::function<void()> then);
+    Task<> read_disk(std::uint64_t last_index);
+    // Asks the coordinators if this machine has no records.
+    Task<> find_records();
     // Returns false when no transaction is undecided.
     bool complete_transactions();
 
     void read_transactions(const JSONRequest& request, const Responder& respond,
                            const Router::Route& next);
+    Task<> answer_with_records(JSONRequest request, Responder respond, const Router::Route* next);
     void add_records(const JSONRequest& request, Response& response) const;
     nlohmann::json as_of_now(nlohmann::json record) const;
 
@@ -63,8 +65,8 @@ class Transactions {
     ServiceClient* coordinators_ = nullptr;
     std::int64_t wait_until_us_ = 0;  // for the coordinators
     std::atomic<bool> stopping_ = false;
-    Lifetime lifetime_;
-    std::unique_ptr<Executor> disk_;  // last, because it uses the members above
+    std::unique_ptr<Executor> disk_;  // its work uses the members above
+    Tasks tasks_;
 };
 
 // Adds the route by which Transactions reads the records in a coordinator's data folder.
