@@ -79,6 +79,11 @@ SetupAgent::SetupAgent(const Parts& parts)
     }
 }
 
+SetupAgent::~SetupAgent() {
+    request_tasks().clear();
+    shut_down();
+}
+
 void SetupAgent::shut_down() {
     stop_test_.request_stop();
     if (backups_) backups_->stop();
@@ -129,12 +134,12 @@ Response SetupAgent::send_report(const JSONRequest&) {
 
 // ---- Tests and backups -------------------------------------------------------------------------
 
-void SetupAgent::test(const JSONRequest& request, const Responder& respond) {
+Task<Response> SetupAgent::test(const JSONRequest& request) {
     const nlohmann::json& object = request.object();
     const Settings tried = Settings::read(changed_environment(
         parts_.house.environment(), object.value("settings", nlohmann::json::object())));
     const std::string part = text_member(object, "part");
-    if (part == setup_part::off_site) return test_repository(tried.off_site, respond);
+    if (part == setup_part::off_site) return test_repository(tried.off_site);
     Test work;
     if (part == "mail") {
         if (!tried.mail_server) throw bad_request("MAIL_URL is not set");
@@ -155,24 +160,22 @@ void SetupAgent::test(const JSONRequest& request, const Responder& respond) {
     } else {
         throw invalid_field("part", "part must be mail, cards, backup or off_site");
     }
-    run_test(std::move(work), respond);
+    return run_test(std::move(work));
 }
 
-void SetupAgent::test_repository(const OffSiteSettings& tried, const Responder& respond) {
+Task<Response> SetupAgent::test_repository(OffSiteSettings tried) {
     if (tried.repository.empty()) throw bad_request("BACKUP_REPOSITORY is not set");
     if (backups_ == nullptr) throw no_off_site_copier();
-    const auto begin = [this, tried, respond](const std::optional<HouseProgress>& known) {
-        if (!known || known->log_id.empty()) return respond(JSONResponse::error(still_starting()));
-        const auto work = [tried, house = *known,
-                           data_dir = parts_.settings.data_dir](const std::stop_token& cancelled) {
-            return off_site::diagnose([&] {
-                off_site::Repository(tried, data_dir)
-                    .test(house.log_id, !house.is_restore_waiting, cancelled);
-            });
-        };
-        run_test(work, respond);
+    const std::optional<HouseProgress> known = co_await ask_for_progress(parts_.auctions);
+    if (!known || known->log_id.empty()) throw still_starting();
+    const auto work = [tried, house = *known,
+                       data_dir = parts_.settings.data_dir](const std::stop_token& cancelled) {
+        return off_site::diagnose([&] {
+            off_site::Repository(tried, data_dir)
+                .test(house.log_id, !house.is_restore_waiting, cancelled);
+        });
     };
-    ask_for_progress(parts_.auctions, lifetime_.guard(begin));
+    co_return co_await run_test(work);
 }
 
 // The current backup folder is not required to be empty, because it may contain the files of an
@@ -186,25 +189,26 @@ SetupAgent::Test SetupAgent::test_of_folder(const std::string& folder) const {
     return [=](const std::stop_token&) { return test_new_backup_folder(folder, log_id); };
 }
 
-void SetupAgent::run_test(Test work, const Responder& respond) {
+Task<Response> SetupAgent::run_test(Test work) {
     if (std::exchange(is_testing_, true)) {
-        return respond(JSONResponse::error(
-            HTTPError(503, "another test is running, try again", {{"Retry-After", "2"}})));
+        throw HTTPError(503, "another test is running, try again", {{"Retry-After", "2"}});
     }
     if (thread_ == nullptr) thread_ = parts_.host.make_thread("setup", {});
     stop_test_ = {};
     Scheduler& loop = parts_.host.loop();
     loop.call_after_ms(limits::connection_test_ms,
                        [stop = stop_test_]() mutable { stop.request_stop(); });
-    auto finish = lifetime_.guard([this, answer = Responder(respond)](const Diagnosis& found) {
+    auto run = std::bind_front(std::move(work), stop_test_.get_token());
+    Diagnosis found;
+    try {
+        found = co_await run_on(*thread_, loop, std::move(run));
+    } catch (...) {
         is_testing_ = false;
-        answer(JSONResponse(200, {{"cause", text_or_null(found.cause)}, {"detail", found.detail}}));
-    });
-    // The task moves `finish` back to the loop, where its responder must be destroyed.
-    static_cast<void>(thread_->submit([&loop, work = std::move(work), finish = std::move(finish),
-                                       cancelled = stop_test_.get_token()]() mutable {
-        loop.post(std::bind_front(std::move(finish), work(cancelled)));
-    }));
+        throw;
+    }
+    is_testing_ = false;
+    const nlohmann::json body{{"cause", text_or_null(found.cause)}, {"detail", found.detail}};
+    co_return JSONResponse(200, body);
 }
 
 Response SetupAgent::back_up_now(const JSONRequest&) {

@@ -7,7 +7,8 @@
 
 #include "common/host/host.h"
 #include "common/http/json_request_handler.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
+#include "services/backup/diagnosis.h"
 #include "services/backup/schedule/backup_download.h"
 #include "services/backup/schedule/backup_schedule.h"
 #include "services/settings/house/outage_watch.h"
@@ -36,7 +37,7 @@ class SetupAgent : public JSONRequestHandler {
     };
 
     explicit SetupAgent(const Parts& parts);
-    ~SetupAgent() override { shut_down(); }
+    ~SetupAgent() override;
     SetupAgent(const SetupAgent&) = delete;
     SetupAgent& operator=(const SetupAgent&) = delete;
 
@@ -50,15 +51,14 @@ class SetupAgent : public JSONRequestHandler {
 
     bool uses(SetupPart part) const;
     Response send_report(const JSONRequest& request);
-    void test(const JSONRequest& request, const Responder& respond);
+    Task<Response> test(const JSONRequest& request);
     Response back_up_now(const JSONRequest& request);
     void download(const JSONRequest& request, const Responder& respond);
 
-    void test_repository(const OffSiteSettings& tried, const Responder& respond);
+    Task<Response> test_repository(OffSiteSettings tried);
     Test test_of_folder(const std::string& folder) const;
-    // Runs `work` on the thread, and responds with its result, or with 503 while another
-    // test is running.
-    void run_test(Test work, const Responder& respond);
+    // Runs `work` on the thread. Throws HTTPError 503 while another test is running.
+    Task<Response> run_test(Test work);
 
     const Parts parts_;
     bool is_testing_ = false;
@@ -66,8 +66,7 @@ class SetupAgent : public JSONRequestHandler {
     std::unique_ptr<OutageWatch> outages_;       // null without a node
     std::unique_ptr<BackupDownload> downloads_;  // null unless this process makes backups
     std::unique_ptr<BackupSchedule> backups_;    // likewise
-    Lifetime lifetime_;
-    std::unique_ptr<Executor> thread_;  // null before the first test; joined first
+    std::unique_ptr<Executor> thread_;           // null before the first test; joined first
 };
 
 }  // namespace gavel

@@ -13,7 +13,6 @@
 #include "services/auction/book/auction_book.h"
 #include "services/backup/schedule/backup_place.h"
 #include "services/contract/input.h"
-#include "services/gateway/requests/account_lookup.h"
 #include "services/node/auction_node.h"
 #include "services/settings/house/house_settings.h"
 #include "services/settings/house/saved_setup.h"
@@ -56,6 +55,15 @@ std::set<std::string> unset_among(const auto& names, const SetupReports& reports
     return unset;
 }
 
+// A ConfigError names the damaged file or the setting, which the operator needs to know.
+Task<Response> showing_damage(Task<Response> answer) {
+    try {
+        co_return co_await answer;
+    } catch (const ConfigError& damage) {
+        throw HTTPError(500, damage.what());
+    }
+}
+
 }  // namespace
 
 SetupService::SetupService(Parts parts)
@@ -74,21 +82,24 @@ SetupService::SetupService(Parts parts)
              }),
       started_us_(parts_.host.wall_clock_us()) {
     const RoutePolicy here = internal(AnsweredBy::receiver);
-    route("GET", "/setup", here, &SetupService::read);
-    route("GET", "/setup/problems", here, &SetupService::list_problems);
-    route("PATCH", "/setup", here, &SetupService::change);
+    route_task("GET", "/setup", here,
+               [this](const JSONRequest&) { return showing_damage(read()); });
+    route_task("GET", "/setup/problems", here,
+               [this](const JSONRequest&) { return list_problems(); });
+    route_task("PATCH", "/setup", here,
+               [this](const JSONRequest& request) { return showing_damage(change(request)); });
     route("POST", "/setup/test", here, &SetupService::test);
     route("POST", "/setup/backup", here, &SetupService::back_up_now);
     route("GET", "/setup/backup", here, &SetupService::pass_to_backups);
     route("POST", "/setup/dismiss", here, &SetupService::dismiss);
-    wait_for_book();
+    tasks_.add(wait_for_book());
 }
 
-void SetupService::wait_for_book() {
+Task<> SetupService::wait_for_book() {
     constexpr std::int64_t start_check_ms = 100;
-    parts_.host.loop().call_after_ms(start_check_ms, lifetime_.guard([this] {
-        if (!finish_start()) wait_for_book();
-    }));
+    do {
+        co_await pause_ms(parts_.host.loop(), start_check_ms);
+    } while (!finish_start());
 }
 
 bool SetupService::finish_start() {
@@ -164,28 +175,18 @@ ServiceClient& SetupService::agent_for(const SetupReports& reports, SetupPart pa
     return own_agent_;
 }
 
-// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
-void SetupService::ask_processes(const Responder& respond, const UseReports& then) {
-    probe_.read([this, respond, then](const std::vector<gateway::SharedProbe::Answer>& answers) {
-        SetupReports reports{{parts_.agent.report()}};
-        reports.all.front().process = own_name();
-        for (std::size_t i = 0; i < answers.size(); ++i) {
-            auto report = SetupReport::from_json(answers[i].object());
-            if (report) reports.all.emplace_back(std::move(*report)).process = asked_[i];
-        }
-        note_off_site(reports);
-        try {
-            then(reports);
-        } catch (const HTTPError& refusal) {
-            respond(JSONResponse::error(refusal));
-        } catch (const ConfigError& damage) {
-            respond(JSONResponse::error(500, damage.what()));
-        }
-    });
-}
-
-void SetupService::with_reports(const Responder& respond, const UseReports& then) {
-    parts_.house.refresh(lifetime_.guard([this, respond, then] { ask_processes(respond, then); }));
+Task<SetupReports> SetupService::ask_processes() {
+    const auto ask = [this](const auto& done) { probe_.read(done); };
+    const auto answers = co_await task_from<std::vector<gateway::SharedProbe::Answer>>(ask);
+    SetupReports reports;
+    reports.all.push_back(parts_.agent.report());
+    reports.all.front().process = own_name();
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+        auto report = SetupReport::from_json(answers[i].object());
+        if (report) reports.all.emplace_back(std::move(*report)).process = asked_[i];
+    }
+    note_off_site(reports);
+    co_return reports;
 }
 
 std::vector<SetupPart> SetupService::unknown_parts(const SetupReports& reports) const {
@@ -207,72 +208,67 @@ void SetupService::require_known(const SetupReports& reports, SetupPart part) co
                     {{"Retry-After", "1"}});
 }
 
-void SetupService::test(const JSONRequest& request, const Responder& respond) {
+Task<Response> SetupService::test(const JSONRequest& request) {
     const std::string named = text_member(request.object(), "part");
     const auto* const part = std::ranges::find(setup_part::all, named);
-    pass_to(part == setup_part::all.end() ? setup_part::machine : *part, request, respond);
+    return pass_to(part == setup_part::all.end() ? setup_part::machine : *part, request);
 }
 
 // In a cluster, this machine backs up into its folder, but the leader makes the off-site copy.
-void SetupService::back_up_now(const JSONRequest& request, const Responder& respond) {
-    ask_processes(respond, [this, request, respond](const SetupReports& reports) {
-        const SetupReport& copier = reports.speaking_for(setup_part::off_site);
-        if (!copier.off_site.is_null() && &copier != &reports.speaking_for(setup_part::backup)) {
-            agent_for(reports, setup_part::off_site)
-                .send(by_house("POST", "/setup/backup"), [](const ServiceResult&) {});
-        }
-        pass_to_backups(request, respond);
-    });
+Task<Response> SetupService::back_up_now(JSONRequest request) {
+    const SetupReports reports = co_await ask_processes();
+    const SetupReport& copier = reports.speaking_for(setup_part::off_site);
+    if (!copier.off_site.is_null() && &copier != &reports.speaking_for(setup_part::backup)) {
+        agent_for(reports, setup_part::off_site)
+            .send(by_house("POST", "/setup/backup"), [](const ServiceResult&) {});
+    }
+    co_return co_await pass_to_backups(request);
 }
 
-void SetupService::pass_to_backups(const JSONRequest& request, const Responder& respond) {
-    pass_to(setup_part::backup, request, respond);
+Task<Response> SetupService::pass_to_backups(const JSONRequest& request) {
+    return pass_to(setup_part::backup, request);
 }
 
-void SetupService::pass_to(SetupPart part, const JSONRequest& request, const Responder& respond) {
+Task<Response> SetupService::pass_to(SetupPart part, JSONRequest request) {
+    const SetupReports reports = co_await ask_processes();
+    // Releases up to 0.5, and services with another secret, leave the tests to the gateway.
+    if (read_only_because() == nullptr) require_known(reports, part);
     ServiceRequest outgoing =
         following(request, request.method(), request.target(), request.body());
     outgoing.timeout_ms = limits::response_timeout_ms;
     outgoing.takes_stream = true;
-    ask_processes(respond, [this, part, outgoing, respond](const SetupReports& reports) {
-        // Releases up to 0.5, and services with another secret, leave the tests to the gateway.
-        if (read_only_because() == nullptr) require_known(reports, part);
-        agent_for(reports, part).send(outgoing, [respond](ServiceResult result) {
-            const Headers all = result.response.headers;
-            Response response = passed_back(std::move(result), "responsible service");
-            for (const char* name : {"Content-Disposition", "Cache-Control"}) {
-                if (const auto value = all.find(name)) response.headers.set(name, *value);
-            }
-            respond(std::move(response));
-        });
-    });
+    ServiceResult result = co_await agent_for(reports, part).call(std::move(outgoing));
+    const Headers all = result.response.headers;
+    Response response = passed_back(std::move(result), "responsible service");
+    for (const char* name : {"Content-Disposition", "Cache-Control"}) {
+        if (const auto value = all.find(name)) response.headers.set(name, *value);
+    }
+    co_return response;
 }
 
 // ---- Reading -----------------------------------------------------------------------------------
 
-void SetupService::read(const JSONRequest&, const Responder& respond) {
-    with_reports(respond, [this, respond](const SetupReports& reports) {
-        finish_start();
-        advance_start(reports);
-        respond(JSONResponse(200, describe(reports)));
-    });
+Task<Response> SetupService::read() {
+    co_await parts_.house.refresh();
+    const SetupReports reports = co_await ask_processes();
+    finish_start();
+    advance_start(reports);
+    co_return JSONResponse(200, describe(reports));
 }
 
-void SetupService::list_problems(const JSONRequest&, const Responder& respond) {
-    ask_processes(respond, [this, respond](const SetupReports& reports) {
-        nlohmann::json found{{"problems", reports.problems()}, {"backup_service", nullptr}};
-        const auto add = [&found](const char* code) {
-            found["problems"].push_back({{"code", code}, {"subject", ""}});
-        };
-        if (!unset_among(parts_.house.missing_secrets(), reports).empty())
-            add("secrets_unreadable");
-        if (parts_.settings.backup_url) {
-            const bool answers = reports.responsible_for(setup_part::backup) != nullptr;
-            found["backup_service"] = answers;
-            if (!answers) add("backup_service_lost");
-        }
-        respond(JSONResponse(200, found));
-    });
+Task<Response> SetupService::list_problems() {
+    const SetupReports reports = co_await ask_processes();
+    nlohmann::json found{{"problems", reports.problems()}, {"backup_service", nullptr}};
+    const auto add = [&found](const char* code) {
+        found["problems"].push_back({{"code", code}, {"subject", ""}});
+    };
+    if (!unset_among(parts_.house.missing_secrets(), reports).empty()) add("secrets_unreadable");
+    if (parts_.settings.backup_url) {
+        const bool answers = reports.responsible_for(setup_part::backup) != nullptr;
+        found["backup_service"] = answers;
+        if (!answers) add("backup_service_lost");
+    }
+    co_return JSONResponse(200, found);
 }
 
 // After a change, clients poll until `started_at` differs. So it advances once all processes that
@@ -379,26 +375,28 @@ Environment SetupService::checked_change(const nlohmann::json& change,
     return changed_environment(parts_.house.environment(), change);
 }
 
-void SetupService::change(const JSONRequest& request, const Responder& respond) {
-    with_reports(respond, [this, wanted = request.object(), respond](const SetupReports& reports) {
-        const auto folder = checked_change(wanted, reports).find("BACKUP_DIR");
-        if (!folder || !wanted.contains("BACKUP_DIR")) return save(wanted, reports, respond);
-        const auto finish = [this, wanted, reports](const nlohmann::json& found,
-                                                    const Responder& answer) {
-            if (found.at("cause").is_null()) return save(wanted, reports, answer);
-            throw invalid_field("BACKUP_DIR", "BACKUP_DIR: " + text_member(found, "detail"));
-        };
-        const nlohmann::json body{{"part", "backup"}, {"settings", {{"BACKUP_DIR", *folder}}}};
-        ServiceRequest tested = by_house("POST", "/setup/test", json_text(body));
-        tested.timeout_ms = limits::response_timeout_ms;
-        pass_on(own_agent_, "backup folder", std::move(tested),
-                gateway::with_object(respond, lifetime_.guard(finish)));
-    });
+Task<Response> SetupService::change(JSONRequest request) {
+    const nlohmann::json& wanted = request.object();
+    co_await parts_.house.refresh();
+    SetupReports reports = co_await ask_processes();
+    const auto folder = checked_change(wanted, reports).find("BACKUP_DIR");
+    if (folder && wanted.contains("BACKUP_DIR")) co_await require_backup_folder(*folder);
+    co_return co_await save(wanted, std::move(reports));
+}
+
+Task<> SetupService::require_backup_folder(std::string folder) {
+    const nlohmann::json body{{"part", "backup"},
+                              {"settings", {{"BACKUP_DIR", std::move(folder)}}}};
+    ServiceRequest request = by_house("POST", "/setup/test", json_text(body));
+    request.timeout_ms = limits::response_timeout_ms;
+    const nlohmann::json found =
+        object_of(co_await pass_on(own_agent_, "backup folder", std::move(request)));
+    if (found.at("cause").is_null()) co_return;
+    throw invalid_field("BACKUP_DIR", "BACKUP_DIR: " + text_member(found, "detail"));
 }
 
 // Checks the change again, because another one may have come during the test of a folder.
-void SetupService::save(const nlohmann::json& change, const SetupReports& reports,
-                        const Responder& respond) {
+Task<Response> SetupService::save(nlohmann::json change, SetupReports reports) {
     const Environment& present = parts_.house.environment();
     const Environment changed = checked_change(change, reports);
     const SettingValues values = values_to_save(present, changed, change);
@@ -416,18 +414,17 @@ void SetupService::save(const nlohmann::json& change, const SetupReports& report
     if (is_single() &&
         needing_restart(changed.page_values()) != needing_restart(present.page_values())) {
         save_for_trial(values);
-        respond(JSONResponse(200, body));
         is_restarting_ = true;
-        return parts_.restart();
+        // The restart waits for the audit log, which learns of this request from its response.
+        parts_.host.loop().post(parts_.restart);
+        co_return JSONResponse(200, body);
     }
-    const auto finish = [this, values, body, has_effect](const nlohmann::json&,
-                                                         const Responder& answer) {
-        save_on_machine(values);
-        has_saved_ = has_saved_ || has_effect;
-        answer(JSONResponse(200, body));
-    };
-    parts_.house.change([values](OpenedSetup& house) { house.choose(values); },
-                        Responder(gateway::with_object(respond, lifetime_.guard(finish))));
+    const auto choose = [values](OpenedSetup& house) { house.choose(values); };
+    Response stored = co_await parts_.house.change(choose);
+    if (stored.status >= 300) co_return stored;
+    save_on_machine(values);
+    has_saved_ = has_saved_ || has_effect;
+    co_return JSONResponse(200, body);
 }
 
 void SetupService::save_for_trial(const SettingValues& values) {
@@ -459,7 +456,7 @@ void SetupService::save_on_machine(const SettingValues& values) {
     });
 }
 
-void SetupService::dismiss(const JSONRequest& request, const Responder& respond) {
+Task<Response> SetupService::dismiss(JSONRequest request) {
     const std::string notice = text_member(request.object(), "notice");
     const auto forget = [&notice](SavedSetup& saved) {
         if (notice == "outage") {
@@ -486,9 +483,8 @@ void SetupService::dismiss(const JSONRequest& request, const Responder& respond)
         if (notice == "outage") house.setup.outage_from_s = 0;
         if (notice == "to_enter") house.forget_missing_secrets();
     };
-    parts_.house.refresh(lifetime_.guard(
-        [this, forget_in_house, respond] { parts_.house.change(forget_in_house, respond); }));
+    co_await parts_.house.refresh();
+    co_return co_await parts_.house.change(forget_in_house);
 }
-// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 }  // namespace gavel

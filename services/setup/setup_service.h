@@ -9,7 +9,7 @@
 
 #include "common/host/host.h"
 #include "common/http/json_request_handler.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/gateway/health/status.h"
 #include "services/settings/settings.h"
 
@@ -40,6 +40,7 @@ class SetupService : public JSONRequestHandler {
     };
 
     explicit SetupService(Parts parts);
+    ~SetupService() override { request_tasks().clear(); }
 
     // As of the last reports, for which the gateway's watch on health asks regularly.
     void append_to(MetricsPage& page) const;
@@ -48,12 +49,9 @@ class SetupService : public JSONRequestHandler {
     // Runs the part of the start that needs the book. Returns false while the book is not
     // available.
     bool finish_start();
-    void wait_for_book();
+    Task<> wait_for_book();
 
-    // `then` may throw HTTPError. The second function first reads the house's newest settings.
-    using UseReports = std::function<void(const SetupReports&)>;
-    void ask_processes(const Responder& respond, const UseReports& then);
-    void with_reports(const Responder& respond, const UseReports& then);
+    Task<SetupReports> ask_processes();
     std::string own_name() const;
     void note_off_site(const SetupReports& reports);
     ServiceClient& agent_for(const SetupReports& reports, SetupPart part);
@@ -61,21 +59,24 @@ class SetupService : public JSONRequestHandler {
     std::vector<SetupPart> unknown_parts(const SetupReports& reports) const;
     void require_known(const SetupReports& reports, SetupPart part) const;
 
-    void read(const JSONRequest& request, const Responder& respond);
-    void list_problems(const JSONRequest& request, const Responder& respond);
+    Task<Response> read();
+    Task<Response> list_problems();
     nlohmann::json describe(const SetupReports& reports);
     nlohmann::json describe_address(const std::string& former_url) const;
     void advance_start(const SetupReports& reports);
 
-    void change(const JSONRequest& request, const Responder& respond);
-    void save(const nlohmann::json& change, const SetupReports& reports, const Responder& respond);
+    Task<Response> change(JSONRequest request);
+    // Throws HTTPError unless this process can back up into the folder.
+    Task<> require_backup_folder(std::string folder);
+    Task<Response> save(nlohmann::json change, SetupReports reports);
     void save_for_trial(const SettingValues& values);
     void save_on_machine(const SettingValues& values);
-    void dismiss(const JSONRequest& request, const Responder& respond);
-    void test(const JSONRequest& request, const Responder& respond);
-    void back_up_now(const JSONRequest& request, const Responder& respond);
-    void pass_to_backups(const JSONRequest& request, const Responder& respond);
-    void pass_to(SetupPart part, const JSONRequest& request, const Responder& respond);
+    Task<Response> dismiss(JSONRequest request);
+    Task<Response> test(const JSONRequest& request);
+    Task<Response> back_up_now(JSONRequest request);
+    Task<Response> pass_to_backups(const JSONRequest& request);
+    // REQUIRES: `part` is one of the constants in setup_part, which outlive the task
+    Task<Response> pass_to(SetupPart part, JSONRequest request);
 
     // This process is the whole installation.
     bool is_single() const;
@@ -96,7 +97,7 @@ class SetupService : public JSONRequestHandler {
     std::optional<std::int64_t> uncopied_since_s_;  // nothing: the off-site copy lacks no change
     bool has_finished_start_ = false;
     bool is_restarting_ = false;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel

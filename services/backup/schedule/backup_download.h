@@ -8,8 +8,7 @@
 
 #include "common/host/host.h"
 #include "common/http/response.h"
-#include "common/runtime/lifetime.h"
-#include "services/backup/diagnosis.h"
+#include "common/runtime/task.h"
 
 namespace gavel {
 
@@ -22,7 +21,7 @@ class BackupPacker;
 class BackupDownload {
   public:
     BackupDownload(Host& host, const std::string& data_dir);
-    ~BackupDownload() { stop(); }
+    ~BackupDownload();
     BackupDownload(const BackupDownload&) = delete;
     BackupDownload& operator=(const BackupDownload&) = delete;
 
@@ -33,9 +32,10 @@ class BackupDownload {
   private:
     enum class State : std::uint8_t { idle, backing_up, ready, sending };
 
-    void back_up();
-    void finish(const Diagnosis& failure, std::shared_ptr<BackupPacker> packer);
-    void send_archive(const Responder& respond);
+    Task<> back_up();
+    Task<> send_archive(Responder respond);
+    // The response keeps `at_end` as long as it needs the backup.
+    Response archive_response(const std::shared_ptr<void>& at_end);
     void clean_up();
     // Replaces the last timer.
     void set_timer(std::int64_t delay_ms, Runnable task);
@@ -47,8 +47,8 @@ class BackupDownload {
     std::shared_ptr<BackupPacker> packer_;  // while the state is `ready`
     TimerId timer_;
     std::stop_source stop_;
-    Lifetime lifetime_;
-    const std::unique_ptr<Executor> thread_;  // last: joined before the rest is destroyed
+    const std::unique_ptr<Executor> thread_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel

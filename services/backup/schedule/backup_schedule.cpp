@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
@@ -41,13 +42,15 @@ bool may_write_backup(const BackupRecord& record, const HouseProgress& house) {
 struct BackupSchedule::Run {
     BackupRecord::House house;
     std::int64_t began_s = 0;
+    bool backs_up = false;
     bool copies = false;
     bool verifies = false;
     bool is_quick = false;
     std::int64_t cpu_us = 0;
+    BackupRecord record = {};
 
-    // Blocks. Returns the record after the attempt.
-    BackupRecord attempt(BackupRecord record, const std::stop_token& cancelled) {
+    // Blocks. Notes the outcome in `record`.
+    void back_up(const std::stop_token& cancelled) {
         BackupCommand command(record.folder, cancelled);
         Diagnosis& failure = record.failure;
         failure = check_backup_drive(record);
@@ -63,18 +66,16 @@ struct BackupSchedule::Run {
             // cause.
             const Diagnosis drive = check_backup_drive(record);
             if (!drive.cause.empty()) failure = drive;
-            return record;
+            return;
         }
         record.mount_point = mount_point;
         record.needs_follow_up = is_quick && house.index != record.saved.index;
         record.saved = house;
         record.good_s = began_s;
         if (verifies) record.verified_s = began_s;
-        return record;
     }
 };
 
-// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
 BackupSchedule::BackupSchedule(Parts parts)
     : parts_(std::move(parts)),
       record_path_(parts_.house.settings().data_dir + "/backups.json"),
@@ -82,7 +83,7 @@ BackupSchedule::BackupSchedule(Parts parts)
       off_site_(parts_.host, parts_.house.settings().data_dir,
                 std::bind_front(&BackupSchedule::mail_operators, this)),
       thread_(parts_.host.make_thread("backups", {})) {
-    parts_.host.loop().call_after_ms(schedule_check_ms, lifetime_.guard([this] { check(); }));
+    tasks_.add(watch());
 }
 
 void BackupSchedule::request() {
@@ -102,23 +103,30 @@ void BackupSchedule::follow_settings() {
     record_ = BackupRecord::from_text(read_backup_record(parts_.host, record_path_), folder);
 }
 
-void BackupSchedule::check() {
-    if (stop_.stop_requested()) return;
-    parts_.host.loop().call_after_ms(schedule_check_ms, lifetime_.guard([this] { check(); }));
-    follow_settings();
-    if (!parts_.house.makes_backups() || std::exchange(is_asking_, true)) return;
-    ask_for_progress(parts_.auctions, lifetime_.guard([this](std::optional<HouseProgress> house) {
-        is_asking_ = false;
-        if (house && !stop_.stop_requested()) decide(std::move(*house));
-    }));
+Task<> BackupSchedule::watch() {
+    for (;;) {
+        co_await pause_ms(parts_.host.loop(), schedule_check_ms);
+        if (stop_.stop_requested()) co_return;
+        follow_settings();
+        if (parts_.house.makes_backups() && !is_asking_) tasks_.add(check());
+    }
 }
 
-void BackupSchedule::decide(HouseProgress house) {
+Task<> BackupSchedule::check() {
+    is_asking_ = true;
+    std::optional<HouseProgress> house = co_await ask_for_progress(parts_.auctions);
+    is_asking_ = false;
+    if (!house || stop_.stop_requested()) co_return;
+    std::optional<Run> run = plan_run(std::move(*house));
+    if (run) co_await carry_out(std::move(*run));
+}
+
+std::optional<BackupSchedule::Run> BackupSchedule::plan_run(HouseProgress house) {
     Run run{{house.index, house.closed_sales}, now_s()};
     if (house.is_busy) pace_.note_busy(run.began_s);
     house.is_busy = pace_.is_busy(run.began_s);
     off_site_.follow_house(house);
-    if (is_running_ || off_site_.is_copying()) return;
+    if (is_running_ || off_site_.is_copying()) return std::nullopt;
 
     // The number of closed sales drops when a rehearsal is discarded. Lower the saved number too,
     // so that the next closed sale still triggers a backup.
@@ -132,7 +140,7 @@ void BackupSchedule::decide(HouseProgress house) {
     const bool is_requested = std::exchange(is_requested_, false);
     const bool may_begin = is_requested || pace_.has_rested(run.began_s);
     pause_ = run.copies && !may_begin ? "cpu" : nullptr;
-    if (!may_begin) return;
+    if (!may_begin) return std::nullopt;
     if (run.copies) off_site_.begin_run();
 
     // An attempt after a failure checks all files, so only the first few keep the fast pace.
@@ -142,38 +150,45 @@ void BackupSchedule::decide(HouseProgress house) {
     const bool is_sound = record_.failures == 0;
     const bool is_due = is_requested || (run.copies && is_sound) ||
                         record_.needs_run(run.house, run.began_s, interval_s, house.is_busy);
-    if (is_due && may_write_backup(record_, house)) {
+    run.backs_up = is_due && may_write_backup(record_, house);
+    if (!run.backs_up && !run.copies) return std::nullopt;
+    if (run.backs_up) {
+        run.record = record_;
         run.verifies = record_.needs_verification(run.began_s, house.is_busy);
         run.is_quick =
             is_sound && !is_requested && !run.verifies && interval_s < limits::slow_backup_seconds;
-        back_up(run);
-    } else if (run.copies) {
-        finish_run(run, "");
     }
+    return run;
 }
 
-void BackupSchedule::back_up(const Run& run) {
-    const auto then = lifetime_.guard([this](const Run& done, const BackupRecord& record) {
+Task<> BackupSchedule::carry_out(Run run) {
+    // Without a good folder, as when its drive is unplugged, the copy makes a backup of its own.
+    std::string good_folder;
+    if (run.backs_up) {
+        auto back_up = [run, cancelled = stop_.get_token()]() mutable {
+            run.back_up(cancelled);
+            return run;
+        };
+        if (run.verifies) pause_ = "check";
+        is_running_ = true;
+        run = co_await run_on(*thread_, parts_.host.loop(), std::move(back_up));
         is_running_ = false;
         pause_ = nullptr;
-        if (stop_.stop_requested()) return;
-        if (record.folder == record_.folder) finish_backup(done, record);
-        finish_run(done, record.failure.cause.empty() ? record.folder : "");
-    });
-    if (run.verifies) pause_ = "check";
-    is_running_ = thread_->submit(
-        [&loop = parts_.host.loop(), then, run, before = record_, cancelled = stop_.get_token()] {
-            Run done = run;
-            BackupRecord after = done.attempt(before, cancelled);
-            loop.post(std::bind_front(then, done, std::move(after)));
-        });
+        if (stop_.stop_requested()) co_return;
+        if (run.record.folder == record_.folder) finish_backup(run);
+        if (run.record.failure.cause.empty()) good_folder = run.record.folder;
+    }
+    std::int64_t copy_cpu_us = 0;
+    if (run.copies && off_site_.can_copy()) copy_cpu_us = co_await off_site_.copy(good_folder);
+    pace_.note_run(run.began_s, run.cpu_us + copy_cpu_us);
 }
 
-void BackupSchedule::finish_backup(const Run& run, BackupRecord record) {
+void BackupSchedule::finish_backup(const Run& run) {
     const Diagnosis before = record_.failure;
-    record.mailed_s = record_.mailed_s;  // a mail may have been sent meanwhile
-    record_ = record;
-    record_.note_attempt(record.failure, now_s());
+    const std::int64_t mailed_s = record_.mailed_s;  // a mail may have been sent meanwhile
+    record_ = run.record;
+    record_.mailed_s = mailed_s;
+    record_.note_attempt(run.record.failure, now_s());
     if (record_.failed_s == 0) {
         if (!run.is_quick) service_logger("gavel")->info("backed up to {}", record_.folder);
         return save();
@@ -182,43 +197,34 @@ void BackupSchedule::finish_backup(const Run& run, BackupRecord record) {
         service_logger("gavel")->error("the backup has failed: {}", record_.failure.detail);
     }
     if (!record_.needs_mail(now_s())) return;
-    mail_operators(record_.failure.detail, [this] {
+    tasks_.add(mail_operators(record_.failure.detail, [this] {
         record_.mailed_s = now_s();
         save();
-    });
-}
-
-// Without a good folder, as when its drive is unplugged, the copy makes a backup of its own.
-void BackupSchedule::finish_run(const Run& run, const std::string& good_folder) {
-    const auto note_cost = [this, run](std::int64_t cpu_us) {
-        pace_.note_run(run.began_s, run.cpu_us + cpu_us);
-    };
-    if (!run.copies || !off_site_.can_copy()) return note_cost(0);
-    off_site_.copy(good_folder, note_cost);
+    }));
 }
 
 // If no mail is sent, the next failure tries again.
-void BackupSchedule::mail_operators(const std::string& reason, const Runnable& on_sent) {
-    const auto note_mail = [on_sent](const ServiceResult& result) {
-        const nlohmann::json outcome = try_parse_json(result.response.body);
-        if (!outcome.is_object()) return;
-        if (text_member(outcome, "result") == "sent" || outcome.value("under_way", false)) {
-            on_sent();
-        }
-    };
-    const auto mail = [this, reason, note_mail](const ServiceResult& result) {
-        const nlohmann::json found = try_parse_json(result.response.body);
-        if (!found.contains("operators")) return;
-        for (const std::uint64_t number : found["operators"]) {
-            const nlohmann::json body{{"account", std::to_string(number)}, {"reason", reason}};
-            ServiceRequest request = by_house("POST", "/mails/backup", json_text(body));
-            request.timeout_ms = limits::mail_call_timeout_ms;
-            parts_.accounts.send(std::move(request), lifetime_.guard(note_mail));
-        }
-    };
-    parts_.auctions.send(by_house("GET", "/house_setup/operators"), lifetime_.guard(mail));
+Task<> BackupSchedule::mail_operators(std::string reason, Runnable on_sent) {
+    const ServiceResult result =
+        co_await parts_.auctions.call(by_house("GET", "/house_setup/operators"));
+    const nlohmann::json found = try_parse_json(result.response.body);
+    if (!found.contains("operators")) co_return;
+    std::vector<Task<>> mails;
+    for (const std::uint64_t account : found["operators"]) {
+        mails.push_back(mail_operator(account, reason, on_sent));
+    }
+    for (const Task<>& mail : mails) co_await mail;
 }
-// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
+
+Task<> BackupSchedule::mail_operator(std::uint64_t account, std::string reason, Runnable on_sent) {
+    const nlohmann::json body{{"account", std::to_string(account)}, {"reason", std::move(reason)}};
+    ServiceRequest request = by_house("POST", "/mails/backup", json_text(body));
+    request.timeout_ms = limits::mail_call_timeout_ms;
+    const ServiceResult result = co_await parts_.accounts.call(std::move(request));
+    const nlohmann::json outcome = try_parse_json(result.response.body);
+    if (!outcome.is_object()) co_return;
+    if (text_member(outcome, "result") == "sent" || outcome.value("under_way", false)) on_sent();
+}
 
 void BackupSchedule::save() {
     write_backup_record(parts_.host, *thread_, record_path_, record_.to_text());

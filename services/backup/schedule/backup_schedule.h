@@ -4,12 +4,13 @@
 #include <functional>
 #include <memory>
 #include <nlohmann/json_fwd.hpp>
+#include <optional>
 #include <stop_token>
 #include <string>
 
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/backup/schedule/backup_pace.h"
 #include "services/backup/schedule/backup_record.h"
 #include "services/backup/schedule/off_site_schedule.h"
@@ -51,12 +52,14 @@ class BackupSchedule {
     struct Run;
 
     void follow_settings();
-    void check();
-    void decide(HouseProgress house);
-    void back_up(const Run& run);
-    void finish_backup(const Run& run, BackupRecord record);
-    void finish_run(const Run& run, const std::string& good_folder);
-    void mail_operators(const std::string& reason, const Runnable& on_sent);
+    Task<> watch();
+    Task<> check();
+    // Nothing if neither a backup nor a copy is due.
+    std::optional<Run> plan_run(HouseProgress house);
+    Task<> carry_out(Run run);
+    void finish_backup(const Run& run);
+    Task<> mail_operators(std::string reason, Runnable on_sent);
+    Task<> mail_operator(std::uint64_t account, std::string reason, Runnable on_sent);
     void save();
     std::int64_t now_s() const { return parts_.host.wall_clock_us() / 1'000'000; }
 
@@ -71,8 +74,8 @@ class BackupSchedule {
     bool is_asking_ = false;  // for the state of the house
     bool is_running_ = false;
     std::stop_source stop_;
-    Lifetime lifetime_;
-    const std::unique_ptr<Executor> thread_;  // last: joined before the rest is destroyed
+    const std::unique_ptr<Executor> thread_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel

@@ -1,7 +1,5 @@
 #include "services/backup/schedule/house_progress.h"
 
-#include <utility>
-
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
 #include "common/http/client/service_client.h"
@@ -25,12 +23,12 @@ std::optional<HouseProgress> progress_in(const std::string& body) {
 
 }  // namespace
 
-void ask_for_progress(ServiceClient& auctions,
-                      std::function<void(std::optional<HouseProgress>)> then) {
-    auctions.send(by_house("GET", "/house_setup/progress"),
-                  [then = std::move(then)](const ServiceResult& result) {
-                      then(progress_in(result.response.body));
-                  });
+Task<std::optional<HouseProgress>> ask_for_progress(ServiceClient& auctions) {
+    return task_from<std::optional<HouseProgress>>([&](const auto& done) {
+        auctions.send(
+            by_house("GET", "/house_setup/progress"),
+            [done](const ServiceResult& result) { done(progress_in(result.response.body)); });
+    });
 }
 
 }  // namespace gavel

@@ -1,10 +1,10 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 
+#include "common/runtime/task.h"
 #include "services/contract/generations.h"
 
 namespace gavel {
@@ -23,8 +23,7 @@ struct HouseProgress {
     bool is_restore_waiting = false;
 };
 
-// Passes nothing to `then` if the auction service does not answer.
-void ask_for_progress(ServiceClient& auctions,
-                      std::function<void(std::optional<HouseProgress>)> then);
+// Nothing if the auction service does not answer.
+Task<std::optional<HouseProgress>> ask_for_progress(ServiceClient& auctions);
 
 }  // namespace gavel

@@ -19,7 +19,7 @@ namespace gavel {
 
 struct OffSiteSchedule::Result {
     Diagnosis failure;
-    bool is_cancelled = false;
+    std::stop_token cancelled;  // also if the work had ended by then
     // The remaining members are about a copy.
     bool is_copied = false;  // can be true despite a failure, such as a lost picture
     bool is_checked = false;
@@ -138,19 +138,13 @@ Executor& OffSiteSchedule::writer() {
     return *writer_;
 }
 
-// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
-void OffSiteSchedule::submit(Executor& thread, Job job, std::function<void(const Result&)> then) {
-    const std::stop_token cancelled = stop_.get_token();
-    const auto finish = lifetime_.guard([cancelled, then = std::move(then)](Result result) {
-        result.is_cancelled = cancelled.stop_requested();
-        then(result);
+Task<OffSiteSchedule::Result> OffSiteSchedule::submit(Executor& thread, Job job) {
+    return run_on(thread, host_.loop(), [job = std::move(job), cancelled = stop_.get_token()] {
+        Result result;
+        result.cancelled = cancelled;
+        job(result, cancelled);
+        return result;
     });
-    static_cast<void>(
-        thread.submit([&loop = host_.loop(), job = std::move(job), finish, cancelled] {
-            Result result;
-            job(result, cancelled);
-            loop.post(std::bind_front(finish, std::move(result)));
-        }));
 }
 
 bool OffSiteSchedule::needs_copy(std::int64_t interval_s) const {
@@ -169,8 +163,8 @@ void OffSiteSchedule::begin_run() {
     record_.begin_copy({house_.index, house_.closed_sales}, now_s());
 }
 
-void OffSiteSchedule::copy(const std::string& folder, std::function<void(std::int64_t)> then) {
-    if (record_.began_s == 0) return then(0);  // the settings have changed since begin_run()
+Task<std::int64_t> OffSiteSchedule::copy(std::string folder) {
+    if (record_.began_s == 0) co_return 0;  // the settings have changed since begin_run()
     copied_folder_ = folder.empty() ? own_folder() : folder;
     has_own_folder_ = has_own_folder_ || folder.empty();
     const CopyJob job{.repository = repository_,
@@ -184,12 +178,14 @@ void OffSiteSchedule::copy(const std::string& folder, std::function<void(std::in
                       .lists = has_passed(limits::snapshot_listing_seconds, listed_s_, now_s())};
     if (job.lists) listed_s_ = now_s();
     work_ = job.checks ? Work::copy_and_check : Work::copy;
-    submit(writer(), job, [this, then = std::move(then)](const Result& result) {
-        work_ = Work::none;
-        then(result.cpu_us);
-        if (result.is_postponed) is_requested_ = true;
-        if (!result.is_cancelled && !result.is_postponed) finish_copy(result);
-    });
+    const Result result = co_await submit(writer(), job);
+    work_ = Work::none;
+    if (result.is_postponed) {
+        is_requested_ = true;
+    } else if (!result.cancelled.stop_requested()) {
+        finish_copy(result);
+    }
+    co_return result.cpu_us;
 }
 
 void OffSiteSchedule::finish_copy(const Result& result) {
@@ -211,11 +207,11 @@ void OffSiteSchedule::finish_copy(const Result& result) {
 // A clean-up would delete files that a trial restore is about to read, so they never overlap.
 void OffSiteSchedule::maintain() {
     if (!can_copy() || is_trying_restore_) return;
-    if (record_.needs_clean_up(now_s(), house_.is_busy)) return clean_up();
-    if (record_.needs_trial(now_s(), house_.is_busy)) try_restore();
+    if (record_.needs_clean_up(now_s(), house_.is_busy)) return tasks_.add(clean_up());
+    if (record_.needs_trial(now_s(), house_.is_busy)) tasks_.add(try_restore());
 }
 
-void OffSiteSchedule::clean_up() {
+Task<> OffSiteSchedule::clean_up() {
     const auto job = [repository = repository_, log_id = house_.log_id,
                       time_s = retention_clock_.now_s()](Result& result,
                                                          const std::stop_token& cancelled) {
@@ -223,15 +219,14 @@ void OffSiteSchedule::clean_up() {
             off_site::diagnose([&] { repository->clean_up(log_id, time_s, cancelled); });
     };
     work_ = Work::clean_up;
-    submit(writer(), job, [this](const Result& result) {
-        work_ = Work::none;
-        if (result.is_cancelled) return;
-        if (result.failure.cause.empty()) record_.new_snapshots = 0;
-        finish_chore(record_.clean_up, "the clean-up of the off-site copy", result);
-    });
+    const Result result = co_await submit(writer(), job);
+    work_ = Work::none;
+    if (result.cancelled.stop_requested()) co_return;
+    if (result.failure.cause.empty()) record_.new_snapshots = 0;
+    finish_chore(record_.clean_up, "the clean-up of the off-site copy", result);
 }
 
-void OffSiteSchedule::try_restore() {
+Task<> OffSiteSchedule::try_restore() {
     const auto job = [settings = settings_, data_dir = data_dir_, original = copied_folder_,
                       log_id = house_.log_id](Result& result, const std::stop_token& cancelled) {
         result.failure = test_room_for_copy(original, data_dir);
@@ -241,11 +236,10 @@ void OffSiteSchedule::try_restore() {
     };
     if (reader_ == nullptr) reader_ = host_.make_thread("trial restore", {.background = true});
     is_trying_restore_ = true;
-    submit(*reader_, job, [this](const Result& result) {
-        is_trying_restore_ = false;
-        if (result.is_cancelled) return;
-        finish_chore(record_.trial, "the trial restore of the off-site copy", result);
-    });
+    const Result result = co_await submit(*reader_, job);
+    is_trying_restore_ = false;
+    if (result.cancelled.stop_requested()) co_return;
+    finish_chore(record_.trial, "the trial restore of the off-site copy", result);
 }
 
 void OffSiteSchedule::finish_chore(OffSiteRecord::Chore& chore, const char* name,
@@ -270,12 +264,11 @@ void OffSiteSchedule::report(const char* name, const Diagnosis& before, const Di
     // The detail differs in each attempt, because restic's files have random names.
     if (now.cause != before.cause) service_logger("gavel")->error("{}", reason);
     if (!record_.copies.may_mail(now_s())) return;
-    alarm_(reason, lifetime_.guard([this] {
+    tasks_.add(alarm_(reason, [this] {
         record_.copies.mailed_s = now_s();
         save();
     }));
 }
-// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 void OffSiteSchedule::save() {
     if (is_active()) write_backup_record(host_, writer(), record_path(), record_.to_text());

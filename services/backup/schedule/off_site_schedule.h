@@ -8,8 +8,8 @@
 #include <string>
 
 #include "common/host/host.h"
-#include "common/runtime/lifetime.h"
 #include "common/runtime/retention_clock.h"
+#include "common/runtime/task.h"
 #include "services/backup/schedule/backup_record.h"
 #include "services/backup/schedule/house_progress.h"
 #include "services/settings/off_site_settings.h"
@@ -24,7 +24,7 @@ class Repository;
 class OffSiteSchedule {
   public:
     // Mails a failure to the operators, and calls `on_sent` if that succeeds.
-    using Alarm = std::function<void(const std::string& reason, const Runnable& on_sent)>;
+    using Alarm = std::function<Task<>(const std::string& reason, const Runnable& on_sent)>;
 
     OffSiteSchedule(Host& host, std::string data_dir, Alarm alarm);
     ~OffSiteSchedule() { stop(); }
@@ -48,8 +48,9 @@ class OffSiteSchedule {
 
     // Call when the backup for the next copy begins.
     void begin_run();
-    // Copies the backup in `folder`. With "", it first makes one in DATA_DIR. REQUIRES: can_copy()
-    void copy(const std::string& folder, std::function<void(std::int64_t cpu_us)> then);
+    // Copies the backup in `folder`. With "", it first makes one in DATA_DIR. The result is the CPU
+    // time in microseconds. REQUIRES: can_copy()
+    Task<std::int64_t> copy(std::string folder);
     // Begins a clean-up or a trial restore, if one is due.
     void maintain();
 
@@ -63,11 +64,11 @@ class OffSiteSchedule {
     using Job = std::function<void(Result&, const std::stop_token& cancelled)>;
 
     void activate(const std::string& subject);
-    void submit(Executor& thread, Job job, std::function<void(const Result&)> then);
+    Task<Result> submit(Executor& thread, Job job);
     Executor& writer();
     void finish_copy(const Result& result);
-    void clean_up();
-    void try_restore();
+    Task<> clean_up();
+    Task<> try_restore();
     void finish_chore(OffSiteRecord::Chore& chore, const char* name, const Result& result);
     void report(const char* name, const Diagnosis& before, const Diagnosis& now);
     const Diagnosis& failure() const;
@@ -98,10 +99,10 @@ class OffSiteSchedule {
     Work work_ = Work::none;  // of writer_
     bool is_trying_restore_ = false;
     std::stop_source stop_;
-    Lifetime lifetime_;
     // Null until they are needed. A trial restore takes no lock, so copies continue beside it.
     std::unique_ptr<Executor> writer_;
     std::unique_ptr<Executor> reader_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel

@@ -40,7 +40,7 @@ HouseSettings::HouseSettings(Parts parts)
       start_copy_(house_),
       environment_(parts_.environment),
       settings_(parts_.settings) {
-    parts_.host.loop().post(lifetime_.guard([this] { tick(); }));
+    tasks_.add(watch());
 }
 
 std::string HouseSettings::backup_folder() const {
@@ -74,53 +74,59 @@ void HouseSettings::warn_once(const std::string& text) {
 
 // ---- Reading -----------------------------------------------------------------------------------
 
-void HouseSettings::tick() {
-    parts_.host.loop().call_after_ms(limits::settings_poll_ms, lifetime_.guard([this] { tick(); }));
-    if (parts_.node != nullptr) {
-        read_node();
-    } else if (!std::exchange(is_polling_, true)) {
-        poll();
+Task<> HouseSettings::watch() {
+    co_await next_turn(parts_.host.loop());
+    for (;;) {
+        if (parts_.node != nullptr) {
+            read_node();
+        } else if (!is_polling_) {
+            tasks_.add(poll());
+        }
+        keep_start_copy();
+        move_own_values();
+        co_await pause_ms(parts_.host.loop(), limits::settings_poll_ms);
     }
-    keep_start_copy();
-    move_own_values();
 }
 
 // This process may have stored a change that its own node has not applied yet.
 void HouseSettings::read_node() {
     auto state = parts_.node->setup_state();
     if (state && state->setup.revision >= state_.setup.revision) take(std::move(*state));
-    if (needs_sealing_) parts_.host.loop().post(lifetime_.guard([this] { move_own_values(); }));
+    if (needs_sealing_) tasks_.add(move_in_next_turn());
 }
 
 // Any node answers a poll, perhaps from an old state. Only a difference costs a confirmed read.
-void HouseSettings::poll() {
-    const auto done = [this] { is_polling_ = false; };
-    if (!has_state_) return refresh(done);
-    parts_.auctions.send(by_house("GET", "/house_setup?level=none"),
-                         lifetime_.guard([this, done](const ServiceResult& result) {
-                             if (setup_state_in(result).value_or(state_) == state_) return done();
-                             refresh(done);
-                         }));
+Task<> HouseSettings::poll() {
+    is_polling_ = true;
+    bool may_differ = true;
+    if (has_state_) {
+        const ServiceResult result =
+            co_await parts_.auctions.call(by_house("GET", "/house_setup?level=none"));
+        may_differ = setup_state_in(result).value_or(state_) != state_;
+    }
+    if (may_differ) co_await refresh();
+    is_polling_ = false;
 }
 
-void HouseSettings::refresh(Runnable then) {
+Task<> HouseSettings::refresh() {
     if (parts_.node != nullptr && parts_.node->is_alone()) {
         read_node();
-        return then();
+        co_return;
     }
-    const auto finish = [this, then = std::move(then)](const ServiceResult& result) {
-        is_refused_ = result.ok() && result.response.status / 100 == 4;
-        if (auto state = setup_state_in(result)) take(std::move(*state));
-        then();
-    };
-    parts_.auctions.send(by_house("GET", "/house_setup?level=linearizable"),
-                         lifetime_.guard(finish));
+    const ServiceResult result =
+        co_await parts_.auctions.call(by_house("GET", "/house_setup?level=linearizable"));
+    is_refused_ = result.ok() && result.response.status / 100 == 4;
+    if (auto state = setup_state_in(result)) take(std::move(*state));
 }
 
 void HouseSettings::when_known(const std::function<void(bool)>& then) {
-    const auto is_known = [this] { return is_refused_ || (has_state_ && !state_.awaits_sealed); };
     if (is_known()) return then(true);
-    refresh([is_known, then] { then(is_known()); });
+    tasks_.add(refresh_and_tell(then));
+}
+
+Task<> HouseSettings::refresh_and_tell(std::function<void(bool)> then) {
+    co_await refresh();
+    then(is_known());
 }
 
 void HouseSettings::take(SetupState state) {
@@ -166,7 +172,7 @@ void HouseSettings::put_in_force() {
     }
     keep_start_copy();
     has_moved_ = false;
-    parts_.host.loop().post(lifetime_.guard([this] { move_own_values(); }));
+    tasks_.add(move_in_next_turn());
 }
 
 // The process restarts only after the copy is written. Otherwise it would restart for ever.
@@ -215,12 +221,7 @@ void HouseSettings::move_own_values() {
         };
         OpenedSetup moved = opened_;
         const SettingValues kept = move_into(moved);
-        if (moved != opened_ || seals) {
-            is_moving_ = true;
-            return change(
-                move_into,
-                Responder(lifetime_.guard([this](const Response&) { is_moving_ = false; })));
-        }
+        if (moved != opened_ || seals) return tasks_.add(store_move(move_into));
         if (needing_restart(house_) != start_copy_) return;
         change_own_values(kept);
         SavedSetup::update(parts_.settings.data_dir, [](SavedSetup& file) {
@@ -233,33 +234,47 @@ void HouseSettings::move_own_values() {
     }
 }
 
-void HouseSettings::store(const Edit& edit, int conflicts, const Responder& respond) {
-    OpenedSetup edited = opened_;
-    edit(edited);
-    const bool has_new_secrets = edited.secrets != opened_.secrets ||
-                                 edited.setup.secret_names != opened_.setup.secret_names;
-    if (state_.awaits_sealed && has_new_secrets) {
-        return respond(JSONResponse::unavailable(
-            "the saved secrets may be on a node that does not answer; start or remove it"));
-    }
-    if (edited == opened_ && !needs_sealing_) return respond(no_content());
-    SetupState next = state_;
-    next.setup = edited.setup;
-    if (edited.secrets != opened_.secrets || needs_sealing_) {
-        next.sealed = seal_secrets(parts_.host, cluster_secrets_, edited.secrets);
-    }
-    ServiceRequest request = by_house("PUT", "/house_setup", json_text(next.to_json()));
-    request.idempotent = true;
-    ++next.setup.revision;
-    const auto finish = [=, this](Response answer) {
-        if (answer.status == 204 && next.setup.revision >= state_.setup.revision) take(next);
-        if (answer.status != 412) return respond(std::move(answer));
-        if (conflicts == limits::max_settings_conflicts) {
-            return respond(JSONResponse::unavailable("others keep changing the settings"));
+// For callers that may run while the log is applied, when no command can be appended.
+Task<> HouseSettings::move_in_next_turn() {
+    co_await next_turn(parts_.host.loop());
+    move_own_values();
+}
+
+Task<> HouseSettings::store_move(Edit move) {
+    is_moving_ = true;
+    co_await change(std::move(move));
+    is_moving_ = false;
+}
+
+Task<Response> HouseSettings::change(Edit edit) {
+    for (int conflicts = 0;; ++conflicts) {
+        OpenedSetup edited = opened_;
+        edit(edited);
+        const bool has_new_secrets = edited.secrets != opened_.secrets ||
+                                     edited.setup.secret_names != opened_.setup.secret_names;
+        if (state_.awaits_sealed && has_new_secrets) {
+            co_return JSONResponse::unavailable(
+                "the saved secrets may be on a node that does not answer; start or remove it");
         }
-        refresh([=, this] { store(edit, conflicts + 1, respond); });
-    };
-    pass_on(parts_.auctions, "auction service", std::move(request), lifetime_.guard(finish));
+        if (edited == opened_ && !needs_sealing_) co_return no_content();
+        SetupState next = state_;
+        next.setup = edited.setup;
+        if (edited.secrets != opened_.secrets || needs_sealing_) {
+            next.sealed = seal_secrets(parts_.host, cluster_secrets_, edited.secrets);
+        }
+        ServiceRequest request = by_house("PUT", "/house_setup", json_text(next.to_json()));
+        request.idempotent = true;
+        Response answer = co_await pass_on(parts_.auctions, "auction service", std::move(request));
+        ++next.setup.revision;
+        if (answer.status == 204 && next.setup.revision >= state_.setup.revision) {
+            take(std::move(next));
+        }
+        if (answer.status != 412) co_return answer;
+        if (conflicts == limits::max_settings_conflicts) {
+            co_return JSONResponse::unavailable("others keep changing the settings");
+        }
+        co_await refresh();
+    }
 }
 
 }  // namespace gavel

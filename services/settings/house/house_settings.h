@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "common/host/host.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/settings/house/opened_setup.h"
 #include "services/settings/settings.h"
 
@@ -34,8 +34,8 @@ class HouseSettings {
 
     // Call whenever AuctionNode::setup_state() or the leader may have changed.
     void read_node();
-    // Reads all changes that were acknowledged so far. Calls `then` also after a failure.
-    void refresh(Runnable then);
+    // Reads all changes that were acknowledged so far. A failure is not reported.
+    Task<> refresh();
     // See AccountsService::AwaitSettings.
     void when_known(const std::function<void(bool)>& then);
 
@@ -62,21 +62,24 @@ class HouseSettings {
     bool has_state() const { return has_state_; }
     std::vector<std::string> missing_secrets() const;
 
-    // Stores the result of `edit`, which runs again if another change comes first. Responds with
+    // Stores the result of `edit`, which runs again if another change comes first. The response is
     // 204 once the change is durable and in force in this process.
     using Edit = std::function<void(OpenedSetup&)>;
-    void change(const Edit& edit, const Responder& respond) { store(edit, 0, respond); }
+    Task<Response> change(Edit edit);
     // Replaces the values of setup.json. Throws std::runtime_error.
     void change_own_values(const SettingValues& values);
 
   private:
-    void tick();
-    void poll();
+    Task<> watch();
+    Task<> poll();
+    bool is_known() const { return is_refused_ || (has_state_ && !state_.awaits_sealed); }
+    Task<> refresh_and_tell(std::function<void(bool)> then);
     void take(SetupState state);
     void put_in_force();
     void keep_start_copy();
     void move_own_values();
-    void store(const Edit& edit, int conflicts, const Responder& respond);
+    Task<> move_in_next_turn();
+    Task<> store_move(Edit move);
     void warn_once(const std::string& text);
 
     const Parts parts_;
@@ -102,7 +105,7 @@ class HouseSettings {
     bool is_moving_ = false;
     bool has_moved_ = false;  // move_own_values() has nothing to do for this state
     bool is_restarting_ = false;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel

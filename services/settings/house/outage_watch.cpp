@@ -7,6 +7,7 @@
 #include <limits>
 #include <stdexcept>
 #include <utility>
+#include <vector>
 
 #include "common/base/json.h"
 #include "common/logging/logging.h"
@@ -60,7 +61,7 @@ OutageWatch::OutageWatch(Host& host, std::string data_dir, AuctionNode& node,
       disk_(host.make_thread("outage watch", {.max_queued = 1})) {
     struct stat file {};
     if (::stat(alive_path(data_dir_).c_str(), &file) == 0) alive_s_ = file.st_mtime;
-    check();
+    tasks_.add(watch());
 }
 
 void OutageWatch::begin_outage(const std::string& data_dir, std::int64_t unix_s) {
@@ -68,8 +69,14 @@ void OutageWatch::begin_outage(const std::string& data_dir, std::int64_t unix_s)
     set_file_time(alive_path(data_dir), unix_s);
 }
 
+Task<> OutageWatch::watch() {
+    for (;;) {
+        check();
+        co_await pause_ms(host_.loop(), limits::outage_check_ms);
+    }
+}
+
 void OutageWatch::check() {
-    host_.loop().call_after_ms(limits::outage_check_ms, lifetime_.guard([this] { check(); }));
     if (is_deciding_ || !settings_.has_state() || !node_.knows_leader()) {
         waited_ms_ = 0;
         return;
@@ -88,33 +95,32 @@ void OutageWatch::check() {
         if (waited_ms_ >= limits::alive_mark_ms) mark();
         return;
     }
-    is_deciding_ = true;
-    others_.read([this, known_s](const std::vector<gateway::SharedProbe::Answer>& answers) {
-        std::int64_t last_s = known_s;
-        for (const auto& answer : answers) {
-            const nlohmann::json report = answer.object();
-            if (report.is_object()) last_s = std::max(last_s, report.value("alive_at", known_s));
-        }
-        decide(last_s);
-    });
+    tasks_.add(decide(known_s));
 }
 
 // If the outage cannot be stored, the old time stays, and the next check tries again.
-void OutageWatch::decide(std::int64_t last_served_s) {
-    const std::int64_t until_s = now_s();
-    const Responder finish(lifetime_.guard([this](const Response& answer) {
-        is_deciding_ = false;
-        if (answer.status == 204) mark();
-    }));
-    if (last_served_s == 0 || !is_outage(last_served_s, until_s) ||
-        !has_running_lots(node_.house()->live().book())) {
-        return finish(no_content());
+Task<> OutageWatch::decide(std::int64_t known_s) {
+    is_deciding_ = true;
+    const auto ask = [this](const auto& done) { others_.read(done); };
+    const auto answers = co_await task_from<std::vector<gateway::SharedProbe::Answer>>(ask);
+    std::int64_t from_s = known_s;
+    for (const auto& answer : answers) {
+        const nlohmann::json report = answer.object();
+        if (report.is_object()) from_s = std::max(from_s, report.value("alive_at", known_s));
     }
-    const auto note = [last_served_s, until_s](OpenedSetup& house) {
-        house.setup.outage_from_s = last_served_s;
-        house.setup.outage_until_s = until_s;
-    };
-    settings_.change(note, finish);
+    const std::int64_t until_s = now_s();
+    bool is_settled = true;
+    if (from_s != 0 && is_outage(from_s, until_s) &&
+        has_running_lots(node_.house()->live().book())) {
+        const auto note = [from_s, until_s](OpenedSetup& house) {
+            house.setup.outage_from_s = from_s;
+            house.setup.outage_until_s = until_s;
+        };
+        const Response stored = co_await settings_.change(note);
+        is_settled = stored.status == 204;
+    }
+    is_deciding_ = false;
+    if (is_settled) mark();
 }
 
 // If the disk hangs, the queue is full and this update of the file is skipped.

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "common/host/host.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/gateway/health/status.h"
 
 namespace gavel {
@@ -32,8 +32,10 @@ class OutageWatch {
     static void begin_outage(const std::string& data_dir, std::int64_t unix_s);
 
   private:
+    Task<> watch();
     void check();
-    void decide(std::int64_t last_served_s);
+    // `known_s`: the last time at which this node knows that the house has served.
+    Task<> decide(std::int64_t known_s);
     void mark();
     std::int64_t now_s() const { return host_.wall_clock_us() / 1'000'000; }
 
@@ -46,8 +48,8 @@ class OutageWatch {
     std::int64_t next_mark_us_ = 0;  // time of the loop
     std::int64_t waited_ms_ = 0;     // for the leader's decision
     bool is_deciding_ = false;
-    Lifetime lifetime_;
     const std::unique_ptr<Executor> disk_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel
