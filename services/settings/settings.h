@@ -20,10 +20,10 @@
 #include "services/accounts/sign_in/provider.h"
 #include "services/auction/cards/stripe_settings.h"
 #include "services/backup/backup.h"
-#include "services/backup/off_site/off_site_settings.h"
 #include "services/contract/account.h"
 #include "services/contract/limits.h"
 #include "services/settings/environment.h"
+#include "services/settings/off_site_settings.h"
 #include "services/settings/service_table.h"
 
 namespace gavel {
