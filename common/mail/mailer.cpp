@@ -19,6 +19,12 @@ Mailer::Mailer(Host& host, Send send) : host_(host) {
     set_server(std::move(send));
 }
 
+Mailer::~Mailer() {
+    stop_.request_stop();
+    host_.loop().cancel(slow_timer_);
+    host_.loop().cancel(release_timer_);
+}
+
 void Mailer::set_server(Send send) {
     // The thread releases the old connection, because closing it can block.
     if (thread_) static_cast<void>(thread_->submit([old = std::exchange(send_, nullptr)] {}));
@@ -36,7 +42,11 @@ std::int64_t Mailer::pause_left_us() const {
     return std::max<std::int64_t>(0, paused_until_us_ - host_.loop().now_us());
 }
 
-void Mailer::send(Mail mail, Done done) {
+Task<MailOutcome> Mailer::send(Mail mail) {
+    return task_from<MailOutcome>([&](const auto& done) { add(std::move(mail), done); });
+}
+
+void Mailer::add(Mail mail, Done done) {
     if (const auto late = late_.extract(mail.id)) return done(late.mapped());
     auto& queue = mail.awaited_until_us != 0 ? awaited_ : others_;
     if (queue.size() >= limits::max_waiting_mails) {
@@ -56,7 +66,7 @@ void Mailer::send(Mail mail, Done done) {
 // One timer serves all callers: a later mail has a later deadline.
 void Mailer::release_callers_at(std::int64_t deadline_us) {
     if (std::exchange(will_release_, true)) return;
-    host_.loop().call_at(deadline_us, lifetime_.guard([this] { release_callers(); }));
+    release_timer_ = host_.loop().call_at(deadline_us, [this] { release_callers(); });
 }
 
 void Mailer::release_callers() {
@@ -87,7 +97,7 @@ void Mailer::resume() {
 }
 
 void Mailer::send_next() {
-    // A callback may send another mail, so each one leaves its queue first.
+    // A caller that gets its outcome may send another mail, so each one leaves its queue first.
     const auto take = [](std::deque<Waiting>& queue) {
         Waiting first = std::move(queue.front());
         queue.pop_front();
@@ -100,25 +110,38 @@ void Mailer::send_next() {
     }
     if (sending_ || must_wait() || (awaited_.empty() && others_.empty())) return;
     const Waiting& next = sending_.emplace(take(awaited_.empty() ? others_ : awaited_));
-    slow_timer_ = host_.loop().call_after_ms(limits::slow_mail_ms,
-                                             lifetime_.guard([this] { report(slow_server); }));
-    auto done = lifetime_.guard([this](const MailOutcome& outcome) { finish(outcome); });
-    const bool is_queued = thread_->submit([&host = host_, send = send_, mail = next.mail,
-                                            stopped = stop_.get_token(), done]() mutable {
-        const auto outcome = send(mail, host.wall_clock_us() / us_in_second, stopped);
-        host.loop().post([outcome, done]() mutable { done(outcome); });
-    });
-    if (!is_queued) finish({MailResult::failed, "the thread for mails is busy"});
+    tasks_.add(attempt(next.mail));
+}
+
+Task<> Mailer::attempt(Mail mail) {
+    slow_timer_ = host_.loop().call_after_ms(limits::slow_mail_ms, [this] { report(slow_server); });
+    const Task<MailOutcome> sent =
+        run_on(*thread_, host_.loop(),
+               [&host = host_, send = send_, mail = std::move(mail), stopped = stop_.get_token()] {
+                   return send(mail, host.wall_clock_us() / us_in_second, stopped);
+               });
+    MailOutcome outcome;
+    try {
+        outcome = co_await sent;
+    } catch (const ThreadBusy&) {
+        outcome = {MailResult::failed, "the thread for mails is busy"};
+    }
+    host_.loop().cancel(slow_timer_);
+    finish(outcome);
+}
+
+Task<> Mailer::send_next_after_pause() {
+    co_await pause_ms(host_.loop(), pause_ms_);
+    send_next();
 }
 
 void Mailer::finish(const MailOutcome& outcome) {
-    host_.loop().cancel(slow_timer_);
     ++attempts_[std::min(static_cast<std::size_t>(outcome.result), attempts_.size() - 1)];
     if (outcome.result == MailResult::failed) {
         report(outcome.reason);
         pause_ms_ = std::clamp(2 * pause_ms_, first_pause_ms, limits::longest_mail_pause_ms);
         paused_until_us_ = host_.loop().now_us() + pause_ms_ * 1000;
-        host_.loop().call_at(paused_until_us_, lifetime_.guard([this] { send_next(); }));
+        tasks_.add(send_next_after_pause());
     } else {
         if (!trouble_.empty()) service_logger("mail")->info("the mail server takes mails again");
         if (outcome.result != MailResult::sent) {

@@ -14,7 +14,7 @@
 #include "common/host/host.h"
 #include "common/mail/mail.h"
 #include "common/metrics/metrics_page.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 
 namespace gavel {
 
@@ -27,18 +27,17 @@ class Mailer {
     // Runs on the thread. See MailConnection::send().
     using Send = std::function<MailOutcome(const Mail&, std::int64_t unix_seconds,
                                            const std::stop_token& cancelled)>;
-    using Done = std::function<void(const MailOutcome&)>;
 
     // `send` is null without a mail server.
     Mailer(Host& host, Send send);
-    ~Mailer() { stop_.request_stop(); }
+    ~Mailer();
     Mailer(const Mailer&) = delete;
     Mailer& operator=(const Mailer&) = delete;
 
     // A mail that somebody awaits goes before the others, and outlasts a pause. Any other mail
     // fails at once during a pause, and after limits::slow_mail_ms without an outcome, since its
     // caller cannot wait as long as a server may take; see MailOutcome::is_under_way.
-    void send(Mail mail, Done done);
+    Task<MailOutcome> send(Mail mail);
     // Takes another server, or none. Without one, mails are treated as during a pause.
     void set_server(Send send);
     bool has_server() const { return send_ != nullptr; }
@@ -53,6 +52,7 @@ class Mailer {
     void append_to(MetricsPage& page) const;
 
   private:
+    using Done = std::function<void(const MailOutcome&)>;
     struct Waiting {
         Mail mail;
         Done done;                     // null once the caller has stopped waiting
@@ -61,7 +61,10 @@ class Mailer {
         bool can_time_out() const { return done && mail.awaited_until_us == 0; }
     };
 
+    void add(Mail mail, Done done);
     void send_next();
+    Task<> attempt(Mail mail);
+    Task<> send_next_after_pause();
     void release_callers_at(std::int64_t deadline_us);
     void release_callers();
     void report(const std::string& reason);
@@ -73,15 +76,16 @@ class Mailer {
     std::deque<Waiting> others_;
     std::optional<Waiting> sending_;  // the mail that the thread has
     TimerId slow_timer_;
-    bool will_release_ = false;                // a timer calls release_callers()
+    TimerId release_timer_;
+    bool will_release_ = false;                // that timer calls release_callers()
     std::map<std::string, MailOutcome> late_;  // by Mail::id: outcomes that no caller has got yet
     std::string trouble_;
     std::int64_t pause_ms_ = 0;  // the length of the last one
     std::int64_t paused_until_us_ = 0;
     std::array<std::uint64_t, 3> attempts_{};  // sent, refused, and all others
     std::stop_source stop_;
-    Lifetime lifetime_;
-    std::unique_ptr<Executor> thread_;  // last: joined before the rest is destroyed
+    std::unique_ptr<Executor> thread_;  // joined before the members above are destroyed
+    Tasks tasks_;
 };
 
 }  // namespace gavel

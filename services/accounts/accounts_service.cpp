@@ -31,6 +31,30 @@ std::vector<AccountNumber> read_numbers(const JSONRequest& request) {
     return numbers;
 }
 
+// Returns null for "", so that a patch removes the member.
+json read_clearable_text(const json& object, const std::string& name, std::size_t most_bytes) {
+    const json text = object.value(name, json());
+    if (!text.is_string() || text.get_ref<const std::string&>().size() > most_bytes) {
+        throw invalid_field(
+            name, name + " must be a text of at most " + std::to_string(most_bytes) + " bytes");
+    }
+    return text.get_ref<const std::string&>().empty() ? json() : text;
+}
+
+// The member `account` of `GET /sign_in`.
+json describe_account(const Holder& holder) {
+    json own{{"name", holder.person.value("name", json())},
+             {"email", holder.person.value("email", json())},
+             {"messages", !holder.address_for_messages().empty()},
+             {"passkeys", json::object()}};
+    if (holder.person.contains("language")) own["language"] = holder.text("language");
+    const json passkeys = holder.person.value("passkeys", json::object());
+    for (const auto& [id, passkey] : passkeys.items()) {
+        own["passkeys"][id]["created_at"] = passkey.value("created_us", 0LL) / 1'000'000;
+    }
+    return own;
+}
+
 AuditRow read_audit_row(const json& object) {
     AuditRow row;
     const json& account = object.at("account");
@@ -71,6 +95,7 @@ AccountsService::AccountsService(Host& host, ServiceClient& auctions, Options op
       audit_copier_(options.other_machines
                         ? std::make_unique<AuditCopier>(host.loop(), disk_, options.other_machines)
                         : nullptr) {
+    request_tasks().answer_unreadable_json_with(unreadable_answer);
     route("GET", "/sign_in", needing(Need::people), &AccountsService::describe);
     route("GET", "/names", needing(Need::people), &AccountsService::read_names);
     route("PUT", "/names/<account>", needing(Need::people), &AccountsService::set_name);
@@ -97,9 +122,9 @@ void AccountsService::start() {
     if (token_keeper_) token_keeper_->synchronize();
     deliveries_.start();
     if (audit_copier_) audit_copier_->start();
-    if (first_machine_ != nullptr) read_ways_of_first_machine();
+    if (first_machine_ != nullptr) tasks_.add(follow_ways_of_first_machine());
     clock_ahead_s();  // later readings are compared with this first one
-    delete_expired_later();
+    tasks_.add(keep_deleting_expired());
 }
 
 void AccountsService::set_mail(Mailer::Send send, const std::shared_ptr<RefreshToken>& token,
@@ -108,11 +133,14 @@ void AccountsService::set_mail(Mailer::Send send, const std::shared_ptr<RefreshT
         token ? std::make_unique<RefreshTokenKeeper>(host_, directory_, token) : nullptr;
     mailer_.set_server(std::move(send));
     pushes_.set_contact(std::move(push_contact));
-    // These two append commands, which is not allowed while the caller applies the log.
-    host_.loop().post(lifetime_.guard([this] {
-        if (token_keeper_) token_keeper_->synchronize();
-        deliveries_.start();
-    }));
+    tasks_.add(start_mail_in_next_turn());
+}
+
+// These two calls append commands, which is not allowed while the caller applies the log.
+Task<> AccountsService::start_mail_in_next_turn() {
+    co_await next_turn(host_.loop());
+    if (token_keeper_) token_keeper_->synchronize();
+    deliveries_.start();
 }
 
 void AccountsService::append_to(MetricsPage& page) const {
@@ -137,31 +165,30 @@ void AccountsService::handle(JSONRequest&& request, Responder respond) const {
 void AccountsService::choose_machine(const JSONRequest& request, const Responder& respond,
                                      const Router::Route& next) {
     if (next.policy.node == AnsweredBy::receiver) return next.answer(request, respond);
-    const auto go_on = [this, request, respond, &next](bool knows_settings) {
-        if (!knows_settings) {
-            return respond(JSONResponse::unavailable("the settings for mail are not known yet"));
-        }
-        older_.find_place([this, request, respond, &next](auto place) {
-            handle_in(place, request, respond, next);
-        });
-    };
-    const bool lacks_server = next.policy.needs == Need::mail_server && !mailer_.has_server();
-    if (lacks_server && await_settings_) return await_settings_(go_on);
-    go_on(true);
+    tasks_.add(answer_or_pass_on(request, respond, &next));
 }
 
-void AccountsService::handle_in(OlderPeopleMove::Place place, const JSONRequest& request,
-                                const Responder& respond, const Router::Route& next) const {
-    const bool goes_on = first_machine_ != nullptr && !request.header(passed_on_header) &&
-                         (place == OlderPeopleMove::Place::first_machine ||
-                          needs_first_machine(request, next.policy.needs));
-    if (!goes_on) return next.answer(request, respond);
+Task<> AccountsService::answer_or_pass_on(JSONRequest request, Responder respond,
+                                          const Router::Route* next) {
+    const std::string_view need = next->policy.needs;
+    if (need == Need::mail_server && !mailer_.has_server() && await_settings_) {
+        const bool knows_settings = co_await task_from<bool>(await_settings_);
+        if (!knows_settings) {
+            co_return respond(JSONResponse::unavailable("the settings for mail are not known yet"));
+        }
+    }
+    const OlderPeopleMove::Place place = co_await older_.find_place();
+    const bool goes_on =
+        first_machine_ != nullptr && !request.header(passed_on_header) &&
+        (place == OlderPeopleMove::Place::first_machine || needs_first_machine(request, need));
+    if (!goes_on) co_return next->answer(request, respond);
     ServiceRequest outgoing =
         following(request, request.method(), request.target(), request.body());
     outgoing.headers.set(passed_on_header, "1");
     outgoing.takes_stream = true;
     outgoing.timeout_ms = limits::mail_call_timeout_ms;
-    pass_on(*first_machine_, "accounts service of the first machine", std::move(outgoing), respond);
+    respond(co_await pass_on(*first_machine_, "accounts service of the first machine",
+                             std::move(outgoing)));
 }
 
 bool AccountsService::borrows(const char* way) const {
@@ -180,22 +207,22 @@ bool AccountsService::needs_first_machine(const JSONRequest& request, std::strin
            !MailedLink::read(text_member(proof, "sealed"), links_);
 }
 
-void AccountsService::read_ways_of_first_machine() {
+Task<> AccountsService::follow_ways_of_first_machine() {
     constexpr std::int64_t again_ms = 5'000;
-    ServiceRequest request = by_house("GET", "/sign_in");
-    request.headers.set(passed_on_header, "1");
-    first_machine_->send(std::move(request), lifetime_.guard([this](const ServiceResult& result) {
+    for (;;) {
+        ServiceRequest request = by_house("GET", "/sign_in");
+        request.headers.set(passed_on_header, "1");
+        const ServiceResult result = co_await first_machine_->call(std::move(request));
         const bool has_answered = result.ok() && result.response.status == 200;
         const json ways = has_answered ? try_parse_json(result.response.body) : json();
         borrowed_ways_ = ways.is_object() ? ways : json::object();
-        host_.loop().call_after_ms(again_ms,
-                                   lifetime_.guard([this] { read_ways_of_first_machine(); }));
-    }));
+        co_await pause_ms(host_.loop(), again_ms);
+    }
 }
 
 // ---- People ------------------------------------------------------------------------------------
 
-void AccountsService::describe(const JSONRequest& request, const Responder& respond) {
+Task<Response> AccountsService::describe(JSONRequest request) {
     json answer = sign_in_.ways();
     if (!mailer_.has_server() && borrows("email")) answer["sign_in"].push_back("email");
     if (!sign_in_.has_provider() && borrows("provider")) {
@@ -203,86 +230,69 @@ void AccountsService::describe(const JSONRequest& request, const Responder& resp
         answer["provider"] = text_member(borrowed_ways_, "provider");
     }
     const auto account = request.query_number("account", max_number).value_or(house_account);
-    const auto finish = [answer, respond](const Holder& holder) mutable {
-        json& own = answer["account"] = {{"name", holder.person.value("name", json())},
-                                         {"email", holder.person.value("email", json())},
-                                         {"messages", !holder.address_for_messages().empty()},
-                                         {"passkeys", json::object()}};
-        if (holder.person.contains("language")) own["language"] = holder.text("language");
-        const json passkeys = holder.person.value("passkeys", json::object());
-        for (const auto& [id, passkey] : passkeys.items()) {
-            own["passkeys"][id]["created_at"] = passkey.value("created_us", 0LL) / 1'000'000;
-        }
-        respond(JSONResponse(200, answer));
-    };
-    if (!request.query("account")) return respond(JSONResponse(200, answer));
-    if (account == house_account) return Directory::UseHolder(finish)({});
-    directory_.read(account, respond, finish);
+    if (request.query("account")) {
+        Holder holder;
+        if (account != house_account) holder = co_await directory_.read(account);
+        answer["account"] = describe_account(holder);
+    }
+    co_return JSONResponse(200, answer);
 }
 
-void AccountsService::read_names(const JSONRequest& request, const Responder& respond) {
-    const auto finish = [respond,
-                         with_emails = request.query("emails") == "1"](const json& people) {
-        json answer{{"names", json::object()}};
-        if (with_emails) answer["emails"] = json::object();
-        for (const auto& [number, person] : people.items()) {
-            if (person.contains("name")) answer["names"][number] = person["name"];
-            if (with_emails && person.contains("email")) answer["emails"][number] = person["email"];
-            if (with_emails && person.contains("email_from_desk"))
-                answer["from_desk"][number] = true;
-        }
-        respond(JSONResponse(200, answer));
-    };
-    directory_.summarize(read_numbers(request), request.query("public") == "1", respond, finish);
+Task<Response> AccountsService::read_names(JSONRequest request) {
+    const bool with_emails = request.query("emails") == "1";
+    const bool only_public = request.query("public") == "1";
+    const json people = co_await directory_.summarize(read_numbers(request), only_public);
+    json answer{{"names", json::object()}};
+    if (with_emails) answer["emails"] = json::object();
+    for (const auto& [number, person] : people.items()) {
+        if (person.contains("name")) answer["names"][number] = person["name"];
+        if (with_emails && person.contains("email")) answer["emails"][number] = person["email"];
+        if (with_emails && person.contains("email_from_desk")) answer["from_desk"][number] = true;
+    }
+    co_return JSONResponse(200, answer);
 }
 
-void AccountsService::set_name(const JSONRequest& request, const Responder& respond) {
+Task<Response> AccountsService::set_name(JSONRequest request) {
     const AccountNumber account = account_of(request);
-    const json named{{"name", read_account_name(request.object())}};
-    const auto store = [this, account, named, respond] {
-        directory_.change(account, {{"patch", named}}, respond,
-                          [respond, named](const Holder&) { respond(JSONResponse(200, named)); });
-    };
-    if (request.object().value("keeps_name", json()) != true) return store();
-    directory_.read(account, respond, [store, named](const Holder& holder) {
-        const std::string name = holder.text("name");
-        if (name.empty() || name == text_member(named, "name")) return store();
-        throw HTTPError({409, "account_bound"},
-                        "you cannot change your name while you are selling a lot, may still win "
-                        "one, owe money or have a credit: ask the house to change it");
+    const std::string name = read_account_name(request.object());
+    if (request.object().value("keeps_name", json()) == true) {
+        const Holder holder = co_await directory_.read(account);
+        if (!holder.text("name").empty() && holder.text("name") != name) {
+            throw HTTPError(
+                {409, "account_bound"},
+                "you cannot change your name while you are selling a lot, may still win "
+                "one, owe money or have a credit: ask the house to change it");
+        }
+    }
+    const json named{{"name", name}};
+    co_await directory_.patch(account, named);
+    co_return JSONResponse(200, named);
+}
+
+Task<Response> AccountsService::set_address(JSONRequest request) {
+    const json& object = request.object();
+    json patch{{"address", read_clearable_text(object, "address", limits::max_address_bytes)}};
+    if (object.contains("tax_number")) {
+        patch["tax_number"] =
+            read_clearable_text(object, "tax_number", limits::max_invoice_text_bytes);
+    }
+    co_await directory_.patch(account_of(request), patch);
+    co_return no_content();
+}
+
+Task<Response> AccountsService::erase_name(JSONRequest request) {
+    const AccountNumber account = account_of(request);
+    co_await directory_.ask("DELETE", "/people/" + std::to_string(account), nullptr);
+    const Task<Response> erased = answer_from(disk_, [account](AccountsStore& store) {
+        store.older().erase_links_of(account);
+        return no_content();
     });
-}
-
-void AccountsService::set_address(const JSONRequest& request, const Responder& respond) {
-    json patch;
-    const auto take = [&](const std::string& name, std::size_t most_bytes) {
-        const json text = request.object().value(name, json());
-        if (!text.is_string() || text.get_ref<const std::string&>().size() > most_bytes) {
-            throw invalid_field(
-                name, name + " must be a text of at most " + std::to_string(most_bytes) + " bytes");
-        }
-        patch[name] = text.get_ref<const std::string&>().empty() ? json() : text;
-    };
-    take("address", limits::max_address_bytes);
-    if (request.object().contains("tax_number")) take("tax_number", limits::max_invoice_text_bytes);
-    directory_.change(account_of(request), {{"patch", patch}}, respond,
-                      [respond](const Holder&) { respond(no_content()); });
-}
-
-void AccountsService::erase_name(const JSONRequest& request, const Responder& respond) {
-    const AccountNumber account = account_of(request);
-    directory_.ask("DELETE", "/people/" + std::to_string(account), nullptr, respond,
-                   [this, account, respond](const json&) {
-                       answer_from(disk_, respond, [account](AccountsStore& store) {
-                           store.older().erase_links_of(account);
-                           return no_content();
-                       });
-                   });
+    co_return co_await erased;
 }
 
 // ---- The audit log and the file ----------------------------------------------------------------
 
-void AccountsService::add_to_audit_log(const JSONRequest& request, const Responder& respond) {
+Task<Response> AccountsService::add_to_audit_log(const JSONRequest& request) {
     std::vector<AuditRow> rows;
     try {
         for (const auto& row : request.object().at("rows")) rows.push_back(read_audit_row(row));
@@ -290,34 +300,33 @@ void AccountsService::add_to_audit_log(const JSONRequest& request, const Respond
         throw bad_request("rows must be a list of requests");
     }
     audit_rows_ += rows.size();
-    answer_from(disk_, respond,
-                [rows = std::move(rows), now_us = host_.wall_clock_us(),
-                 ahead_s = clock_ahead_s()](AccountsStore& store) {
-                    store.add_to_audit_log(rows, now_us, ahead_s);
-                    return no_content();
-                });
+    return answer_from(disk_, [rows = std::move(rows), now_us = host_.wall_clock_us(),
+                               ahead_s = clock_ahead_s()](AccountsStore& store) {
+        store.add_to_audit_log(rows, now_us, ahead_s);
+        return no_content();
+    });
 }
 
-void AccountsService::read_audit_log(const JSONRequest& request, const Responder& respond) {
+Task<Response> AccountsService::read_audit_log(const JSONRequest& request) {
     AuditQuery query;
     query.account = read_account_query(request, max_number);
     query.before = request.query_number("after", max_number);
     query.limit =
         request.query_number("limit", limits::max_audit_page).value_or(limits::audit_page);
-    answer_from(disk_, respond, [query](AccountsStore& store) {
+    return answer_from(disk_, [query](AccountsStore& store) {
         return JSONResponse::rendered(200, store.audit_page(query));
     });
 }
 
-void AccountsService::send_audit_rows(const JSONRequest& request, const Responder& respond) {
+Task<Response> AccountsService::send_audit_rows(const JSONRequest& request) {
     require_from_service(request);  // on the node's port, handle() has not run
-    answer_from(disk_, respond,
-                [after = request.query_number("after", max_number).value_or(0)](
-                    AccountsStore& store) { return JSONResponse(200, store.rows_to_copy(after)); });
+    return answer_from(
+        disk_, [after = request.query_number("after", max_number).value_or(0)](
+                   AccountsStore& store) { return JSONResponse(200, store.rows_to_copy(after)); });
 }
 
-void AccountsService::send_copy(const JSONRequest&, const Responder& respond) {
-    answer_from(disk_, respond, [&loop = host_.loop(), &thread = *thread_](AccountsStore& store) {
+Task<Response> AccountsService::send_copy(const JSONRequest&) {
+    return answer_from(disk_, [&loop = host_.loop(), &thread = *thread_](AccountsStore& store) {
         const std::string& path = store.path();
         return copy_response(loop, thread, path, [&path](const std::string& copy) {
             copy_database(path, copy, CopySync::off);
@@ -330,8 +339,9 @@ std::int64_t AccountsService::clock_ahead_s() {
     return retention_clock_.ahead_s();
 }
 
-void AccountsService::delete_expired_later() {
-    next_cleaning_ = host_.loop().call_after_ms(limits::audit_cleaning_ms, [this] {
+Task<> AccountsService::keep_deleting_expired() {
+    for (;;) {
+        co_await pause_ms(host_.loop(), limits::audit_cleaning_ms);
         const bool queued = disk_.run(
             [now_us = host_.wall_clock_us(), ahead_s = clock_ahead_s()](AccountsStore& store) {
                 store.add_to_audit_log({}, now_us, ahead_s);
@@ -340,9 +350,8 @@ void AccountsService::delete_expired_later() {
                 return true;
             },
             [](const auto&, bool) {});
-        static_cast<void>(queued);  // else the next call does it
-        delete_expired_later();
-    });
+        static_cast<void>(queued);  // else the next round does it
+    }
 }
 
 }  // namespace gavel::accounts

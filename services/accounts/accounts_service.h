@@ -13,6 +13,7 @@
 #include "common/mail/mailer.h"
 #include "common/metrics/metrics_page.h"
 #include "common/runtime/retention_clock.h"
+#include "common/runtime/task.h"
 #include "common/storage/exclusive_database.h"
 #include "services/accounts/audit_copier.h"
 #include "services/accounts/delivery/delivery_handler.h"
@@ -77,7 +78,7 @@ class AccountsService : public JSONRequestHandler {
 
     // Opens the file. Throws a StorageError that says what to do when that is impossible.
     AccountsService(Host& host, ServiceClient& auctions, Options options);
-    ~AccountsService() override { host_.loop().cancel(next_cleaning_); }
+    ~AccountsService() override { request_tasks().clear(); }
 
     void start();
     // Replaces these three options.
@@ -93,25 +94,26 @@ class AccountsService : public JSONRequestHandler {
     const Router::Route& route_for_machines() const { return router().at("GET", "/audit/rows"); }
 
   private:
+    Task<> start_mail_in_next_turn();
+
     void choose_machine(const JSONRequest& request, const Responder& respond,
                         const Router::Route& next);
-    void handle_in(OlderPeopleMove::Place place, const JSONRequest& request,
-                   const Responder& respond, const Router::Route& next) const;
+    Task<> answer_or_pass_on(JSONRequest request, Responder respond, const Router::Route* next);
     bool needs_first_machine(const JSONRequest& request, std::string_view need) const;
     bool borrows(const char* way) const;
-    void read_ways_of_first_machine();
+    Task<> follow_ways_of_first_machine();
 
-    void describe(const JSONRequest& request, const Responder& respond);
-    void read_names(const JSONRequest& request, const Responder& respond);
-    void set_name(const JSONRequest& request, const Responder& respond);
-    void set_address(const JSONRequest& request, const Responder& respond);
-    void erase_name(const JSONRequest& request, const Responder& respond);
-    void add_to_audit_log(const JSONRequest& request, const Responder& respond);
-    void read_audit_log(const JSONRequest& request, const Responder& respond);
-    void send_audit_rows(const JSONRequest& request, const Responder& respond);
-    void send_copy(const JSONRequest& request, const Responder& respond);
+    Task<Response> describe(JSONRequest request);
+    Task<Response> read_names(JSONRequest request);
+    Task<Response> set_name(JSONRequest request);
+    Task<Response> set_address(JSONRequest request);
+    Task<Response> erase_name(JSONRequest request);
+    Task<Response> add_to_audit_log(const JSONRequest& request);
+    Task<Response> read_audit_log(const JSONRequest& request);
+    Task<Response> send_audit_rows(const JSONRequest& request);
+    Task<Response> send_copy(const JSONRequest& request);
     // Deletes expired rows, also while no new ones arrive.
-    void delete_expired_later();
+    Task<> keep_deleting_expired();
     // By how much the wall clock has recently jumped ahead.
     std::int64_t clock_ahead_s();
 
@@ -138,9 +140,8 @@ class AccountsService : public JSONRequestHandler {
     const std::unique_ptr<AuditCopier> audit_copier_;          // null without other machines
     nlohmann::json borrowed_ways_ = nlohmann::json::object();  // those of the first machine
     std::uint64_t audit_rows_ = 0;
-    TimerId next_cleaning_;
     RetentionClock retention_clock_;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::accounts

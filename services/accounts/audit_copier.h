@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -9,7 +8,7 @@
 #include <vector>
 
 #include "common/http/client/service_client.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/accounts/records/accounts_store.h"
 
 namespace gavel::accounts {
@@ -26,19 +25,18 @@ class AuditCopier {
     AuditCopier(Scheduler& loop, AccountsDisk& disk, Machines machines)
         : loop_(loop), disk_(disk), machines_(std::move(machines)) {}
 
-    void start() { ask_after_ms(0); }
+    void start() { tasks_.add(copy_all()); }
 
   private:
-    void ask_after_ms(std::int64_t delay_ms);
-    void ask();
-    void store(const std::string& machine, const ServiceResult& result);
+    Task<> copy_all();
+    // True if the machine may have more rows.
+    Task<bool> copy_page(std::string machine, ServiceClient* client);
 
     Scheduler& loop_;
     AccountsDisk& disk_;
     const Machines machines_;
-    std::size_t turn_ = 0;
     std::map<std::string, std::uint64_t> copied_;  // the last row of each machine
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::accounts

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <utility>
@@ -15,6 +16,10 @@
 namespace gavel {
 namespace {
 
+Task<> then(Task<MailOutcome> sent, std::function<void(const MailOutcome&)> use) {
+    use(co_await sent);
+}
+
 // A server that answers each attempt with `result`, in the next turn of the loop.
 struct Post {
     testing::ManualScheduler scheduler;
@@ -26,11 +31,13 @@ struct Post {
                       attempts += mail.to + ' ';
                       return MailOutcome{result, result == MailResult::sent ? "" : "no"};
                   }};
+    Tasks tasks;
 
     void queue(const std::string& to, std::int64_t awaited_ms = 0) {
         Mail mail{to, "Hello", ""};
         if (awaited_ms != 0) mail.awaited_until_us = host.wall_clock_us() + awaited_ms * 1'000;
-        mailer.send(mail, [this, to](const MailOutcome& outcome) { outcomes[to] = outcome; });
+        tasks.add(then(mailer.send(mail),
+                       [this, to](const MailOutcome& outcome) { outcomes[to] = outcome; }));
     }
     void send(const std::string& to, std::int64_t awaited_ms = 0) {
         queue(to, awaited_ms);
@@ -124,9 +131,10 @@ TEST_CASE("a slow server gets a mail once, however often the caller asks") {
                       return MailOutcome{result};
                   }};
     std::vector<MailOutcome> outcomes;
+    Tasks tasks;
     const auto ask = [&](const char* id) {
-        mailer.send({"ann", "Won", "", {}, id},
-                    [&](const MailOutcome& outcome) { outcomes.push_back(outcome); });
+        tasks.add(then(mailer.send({"ann", "Won", "", {}, id}),
+                       [&](const MailOutcome& outcome) { outcomes.push_back(outcome); }));
     };
     const auto reply = [&] {
         std::exchange(HeldExecutor::held, {})();

@@ -1,18 +1,18 @@
 #pragma once
 
-#include <memory>
 #include <string>
 #include <vector>
 
 #include "common/http/json_request_handler.h"
 #include "common/mail/mailer.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/accounts/delivery/push_handler.h"
-#include "services/accounts/mails/mails.h"
 #include "services/accounts/records/directory.h"
 #include "services/accounts/records/mailed_link.h"
 
 namespace gavel::accounts {
+
+class Draft;
 
 // The transports of the notifier's outbox, mail and Web Push, and the operators' routes about mails
 // (README.md). The outbox knows only account numbers. Address, language and the state of each lot
@@ -36,41 +36,34 @@ class DeliveryHandler : public JSONRequestHandler {
     bool is_ready() const { return !parts_.mailer.has_server() || has_outbox_; }
 
   private:
-    struct Draft;
-
-    // `since_us` is the Unix time from which notices are mailed.
-    void open_outbox(std::int64_t since_us);
+    // Tries until it succeeds.
+    Task<> open_outbox();
+    // Throws HTTPError 404 without a mail server.
     Mailer& mailer() const;
-    void deliver_mail(const JSONRequest& request, const Responder& respond);
-    void deliver_push(const JSONRequest& request, const Responder& respond);
-    void deliver(const JSONRequest& request, const Responder& respond, bool is_push);
-    void read_lots(const std::shared_ptr<Draft>& draft);
-    void read_sales(const std::shared_ptr<Draft>& draft);
-    void read_costs(const std::shared_ptr<Draft>& draft);
-    void read_invoices(const std::shared_ptr<Draft>& draft);
-    void read_gift_receipts(const std::shared_ptr<Draft>& draft);
-    void read_card_payment(const std::shared_ptr<Draft>& draft);
-    void read_event(const std::shared_ptr<Draft>& draft);
-    void read_parcel(const std::shared_ptr<Draft>& draft, AccountNumber buyer);
-    void read_invitation(const std::shared_ptr<Draft>& draft);
-    void read_debts(const std::shared_ptr<Draft>& draft, const std::string& after);
-    void send(const std::shared_ptr<Draft>& draft);
-    void remind(const JSONRequest& request, const Responder& respond);
-    void take_older_messages(const JSONRequest& request, const Responder& respond);
+    Task<Response> send(Mail mail);
+
+    Task<Response> deliver_mail(const JSONRequest& request);
+    Task<Response> deliver_push(const JSONRequest& request);
+    Task<Response> deliver(JSONRequest request, bool is_push);
+    // For `served`, see PushHandler::send().
+    Task<Response> push(const Draft& draft, const House& house, const std::string& served);
+    Mail compose(const Draft& draft, const House& house) const;
+
+    Task<Response> remind(const JSONRequest& request);
+    Task<Response> take_older_messages(JSONRequest request);
     // Answers like remind(), but queues nothing.
-    void list_reachable(const JSONRequest& request, const Responder& respond);
-    void find_reachable(const std::vector<AccountNumber>& accounts, const Responder& respond,
-                        std::function<void(const std::vector<AccountNumber>&)> then);
+    Task<Response> list_reachable(JSONRequest request);
+    Task<std::vector<AccountNumber>> find_reachable(std::vector<AccountNumber> accounts);
     // The log queues the mails once for each idempotency key; `key` can be "".
-    void queue_reminders(const std::vector<AccountNumber>& accounts, const std::string& key,
-                         const Responder& respond);
+    Task<Response> queue_reminders(std::vector<AccountNumber> accounts, std::string key);
+
     Response describe_server(const JSONRequest& request);
-    void send_test(const JSONRequest& request, const Responder& respond);
-    void report_backup(const JSONRequest& request, const Responder& respond);
+    Task<Response> send_test(JSONRequest request);
+    Task<Response> report_backup(JSONRequest request);
 
     const Parts parts_;
     bool has_outbox_ = false;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::accounts

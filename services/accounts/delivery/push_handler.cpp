@@ -1,6 +1,8 @@
 #include "services/accounts/delivery/push_handler.h"
 
 #include <algorithm>
+#include <exception>
+#include <optional>
 #include <stdexcept>
 #include <utility>
 
@@ -20,6 +22,8 @@ namespace gavel::accounts {
 namespace {
 
 using nlohmann::json;
+
+constexpr const char* too_many_pushes = "too many push messages are under way";
 
 // Returns a value that changes when all sessions of the account are ended, for example after a
 // phone was lost. A subscription stores this value, so it ends together with the sessions.
@@ -95,6 +99,7 @@ void log_push_failure(AccountNumber account, const WebURL& endpoint, const WebRe
 
 PushHandler::PushHandler(Parts parts)
     : JSONRequestHandler("accounts_service"), parts_(std::move(parts)), key_(parts_.secret) {
+    request_tasks().answer_unreadable_json_with(unreadable_answer);
     route("GET", "/push", needing(Need::people), &PushHandler::describe);
     route("PUT", "/push/<account>", needing(Need::people), &PushHandler::subscribe);
     route("DELETE", "/push/<account>", needing(Need::people), &PushHandler::unsubscribe);
@@ -131,7 +136,7 @@ PushSubscription PushHandler::read_subscription(const json& stored) const {
     return subscription;
 }
 
-void PushHandler::subscribe(const JSONRequest& request, const Responder& respond) {
+Task<Response> PushHandler::subscribe(JSONRequest request) {
     const json& object = request.object();
     const json given = object.value("keys", json());
     const json keys = given.is_object() ? given : json::object();
@@ -140,41 +145,26 @@ void PushHandler::subscribe(const JSONRequest& request, const Responder& respond
                       {"auth", text_member(keys, "auth").substr(0, limits::max_name_bytes)},
                       {"language", read_language(object)}};
     read_subscription(stored);
-    const auto store = [this, stored, respond](const Holder& holder) {
-        const json patch = patch_adding(holder, stored, parts_.host.wall_clock_us());
-        if (patch.is_null()) return respond(no_content());
+    const AccountNumber account = account_of(request);
+    try {
+        // Every subscription checks the outbox, because restoring a backup can remove it.
+        co_await parts_.directory.create_setting(push_outbox_setting, "{}");
+    } catch (const HTTPError& error) {
+        if (error.status() != 409) throw;  // 409: a concurrent subscription has created it first
+    }
+    const Holder holder = co_await parts_.directory.read_for(request.caller(), account);
+    const json patch = patch_adding(holder, stored, parts_.host.wall_clock_us());
+    if (!patch.is_null()) {
         const json change{{"patch", {{"push", patch}}}, {"if_revocations", holder.revocations}};
-        parts_.directory.change(holder.account, change, respond,
-                                [respond](const Holder&) { respond(no_content()); });
-    };
-    open_outbox(respond, [this, caller = request.caller(), account = account_of(request), store,
-                          respond] { parts_.directory.read_for(caller, account, respond, store); });
+        co_await parts_.directory.change(holder.account, change);
+    }
+    co_return no_content();
 }
 
-void PushHandler::unsubscribe(const JSONRequest& request, const Responder& respond) {
-    parts_.directory.change(account_of(request), {{"patch", {{"push", nullptr}}}}, respond,
-                            [respond](const Holder&) { respond(no_content()); });
-}
-
-// Creates the push outbox if it does not exist. This is checked for every subscription, because
-// restoring a backup can remove the outbox.
-void PushHandler::open_outbox(const Responder& respond, const std::function<void()>& then) {
-    const auto create = [this, respond, then](const json& answer) {
-        const json& all = answer.at("settings");
-        const auto is_outbox = [](const json& one) {
-            return one.at("name") == push_outbox_setting;
-        };
-        if (std::any_of(all.begin(), all.end(), is_outbox)) return then();
-        // Status 409 means that a concurrent subscription has created the outbox first.
-        const Responder created(lifetime_.guard([respond, then](Response result) {
-            if (result.status == 204 || result.status == 409) return then();
-            respond(std::move(result));
-        }));
-        parts_.directory.ask("PUT", std::string("/settings/") + push_outbox_setting,
-                             {{"value", "{}"}, {"when", "new"}}, created,
-                             [created](const json&) { created(no_content()); });
-    };
-    parts_.directory.ask("GET", "/settings?level=linearizable", nullptr, respond, create);
+Task<Response> PushHandler::unsubscribe(JSONRequest request) {
+    const json patch{{"push", nullptr}};
+    co_await parts_.directory.patch(account_of(request), patch);
+    co_return no_content();
 }
 
 // ---- Messages ----------------------------------------------------------------------------------
@@ -188,10 +178,10 @@ PushHandler::Thread* PushHandler::free_thread() {
     return threads_.back().get();
 }
 
-void PushHandler::send(const Holder& holder, const std::string& served, const MessageIn& message_in,
-                       const Responder& respond) {
+Task<Response> PushHandler::send(const Holder& holder, const std::string& served,
+                                 const MessageIn& message_in) {
     Thread* const thread = free_thread();
-    if (thread == nullptr) throw HTTPError(503, "too many push messages are under way");
+    if (thread == nullptr) throw HTTPError(503, too_many_pushes);
     const json browsers = browsers_of(holder);
     const std::int64_t now_us = parts_.host.loop().now_us();
     Round attempt{holder.account, served};
@@ -217,32 +207,48 @@ void PushHandler::send(const Holder& holder, const std::string& served, const Me
         request->allow_private = parts_.allow_private;
         attempt.calls.push_back({id, std::move(*request)});
     }
-    auto done = lifetime_.guard([this, thread, respond](const Round& made) {
-        thread->is_busy = false;
-        finish(made, respond);
-    });
-    thread->is_busy =
-        thread->executor->submit([&loop = parts_.host.loop(), stopped = stop_.get_token(),
-                                  attempt = std::move(attempt), done = std::move(done)]() mutable {
-            for (Call& call : attempt.calls) call.response = call_web(call.request, stopped);
-            loop.post([done = std::move(done), attempt = std::move(attempt)]() mutable {
-                done(attempt);
-            });
-        });
-    if (!thread->is_busy) throw HTTPError(503, "too many push messages are under way");
+    return make_calls(thread, std::move(attempt));
 }
 
-void PushHandler::finish(Round attempt, const Responder& respond) {
+Task<Response> PushHandler::make_calls(Thread* thread, Round attempt) {
+    const auto made =
+        run_on(*thread->executor, parts_.host.loop(),
+               [calls = std::move(attempt.calls), stopped = stop_.get_token()]() mutable {
+                   for (Call& call : calls) call.response = call_web(call.request, stopped);
+                   return std::move(calls);
+               });
+    thread->is_busy = true;
+    try {
+        attempt.calls = co_await made;
+    } catch (const ThreadBusy&) {
+        thread->is_busy = false;
+        throw HTTPError(503, too_many_pushes);
+    }
+    thread->is_busy = false;
     json gone = json::object();
+    for (const Call& call : attempt.calls) {
+        if (push_result(call.response) == PushResult::gone) gone[call.id] = nullptr;
+    }
+    const json outcome = note_results(attempt);
+    if (!gone.empty()) {
+        const json patch{{"push", gone}};
+        try {
+            co_await parts_.directory.patch(attempt.account, patch);
+        } catch (const std::exception&) {
+            // The next message finds again that these browsers are gone.
+        }
+    }
+    co_return JSONResponse(200, outcome);
+}
+
+json PushHandler::note_results(Round& attempt) {
     json outcome{{"result", "skipped"}, {"reason", "no browser can be reached"}};
     for (const Call& call : attempt.calls) {
         const PushResult result = push_result(call.response);
         ++attempts_[static_cast<std::size_t>(result)];
         if (result == PushResult::sent) {
             outcome = {{"result", "sent"}};
-        } else if (result == PushResult::gone) {
-            gone[call.id] = nullptr;
-        } else {
+        } else if (result != PushResult::gone) {
             log_push_failure(attempt.account, call.request.url, call.response);
         }
         if (result != PushResult::failed) {
@@ -260,11 +266,7 @@ void PushHandler::finish(Round attempt, const Responder& respond) {
                    {"served", attempt.served},
                    {"retry_after_us", *std::min_element(waits.begin(), waits.end())}};
     }
-    const Responder answer(
-        [outcome, respond](const Response&) { respond(JSONResponse(200, outcome)); });
-    if (gone.empty()) return answer({});
-    parts_.directory.change(attempt.account, {{"patch", {{"push", gone}}}}, answer,
-                            [answer](const Holder&) { answer({}); });
+    return outcome;
 }
 
 void PushHandler::append_to(MetricsPage& page) const {

@@ -14,7 +14,7 @@
 #include "common/host/host.h"
 #include "common/http/json_request_handler.h"
 #include "common/metrics/metrics_page.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "common/web/web_push.h"
 #include "services/accounts/records/directory.h"
 
@@ -46,9 +46,9 @@ class PushHandler : public JSONRequestHandler {
     // Sends the message to each browser of the holder, and forgets those that are gone. Answers as
     // `POST /mails` does. The response for a deferred message also has `retry_after_us`, and
     // `served`: the browsers that need no further attempt. The caller passes `served` to the next
-    // attempt.
-    void send(const Holder& holder, const std::string& served, const MessageIn& message_in,
-              const Responder& respond);
+    // attempt. `message_in` is called only before this function returns.
+    Task<Response> send(const Holder& holder, const std::string& served,
+                        const MessageIn& message_in);
     void append_to(MetricsPage& page) const;
 
   private:
@@ -71,15 +71,15 @@ class PushHandler : public JSONRequestHandler {
     };
 
     Response describe(const JSONRequest& request);
-    void subscribe(const JSONRequest& request, const Responder& respond);
-    void unsubscribe(const JSONRequest& request, const Responder& respond);
+    Task<Response> subscribe(JSONRequest request);
+    Task<Response> unsubscribe(JSONRequest request);
     // Throws HTTPError 400.
     PushSubscription read_subscription(const nlohmann::json& stored) const;
-    // Creates the outbox for pushes in the log, unless it is there.
-    void open_outbox(const Responder& respond, const std::function<void()>& then);
     // Null if all are busy.
     Thread* free_thread();
-    void finish(Round attempt, const Responder& respond);
+    Task<Response> make_calls(Thread* thread, Round attempt);
+    // Counts the results of the calls, and returns the body of the response.
+    nlohmann::json note_results(Round& attempt);
 
     const Parts parts_;
     const PushKey key_;
@@ -89,7 +89,6 @@ class PushHandler : public JSONRequestHandler {
     std::array<std::uint64_t, 4> attempts_{};  // sent, gone, refused, failed
     std::stop_source stop_;
     std::vector<std::unique_ptr<Thread>> threads_;  // at most limits::max_push_calls
-    Lifetime lifetime_;
 };
 
 }  // namespace gavel::accounts

@@ -1,12 +1,12 @@
 #include "services/accounts/delivery/refresh_token_keeper.h"
 
 #include <algorithm>
+#include <exception>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "common/base/crypto.h"
 #include "common/base/json.h"
-#include "common/http/json_request.h"
 #include "services/contract/input.h"
 
 namespace gavel::accounts {
@@ -41,18 +41,37 @@ RefreshTokenKeeper::RefreshTokenKeeper(Host& host, Directory& directory,
 
 void RefreshTokenKeeper::synchronize() {
     runs_again_ = std::exchange(is_busy_, true);
-    if (runs_again_) return;
-    const Responder done(
-        lifetime_.guard([this](const Response& answer) { finish(answer.status == 204); }));
-    const auto compare = [this, done](const nlohmann::json& answer) {
-        const RefreshToken::Version stored = stored_in(answer.at("settings"));
-        token_->adopt(stored);
-        is_ready_ = true;
-        const RefreshToken::Version newest = token_->newest();
-        if (newest.number == stored.number) return done(no_content());
-        store(newest, done);
-    };
-    directory_.ask("GET", "/settings?level=linearizable", nullptr, done, lifetime_.guard(compare));
+    if (!runs_again_) tasks_.add(run());
+}
+
+Task<> RefreshTokenKeeper::run() {
+    std::int64_t delay_ms = 0;
+    do {
+        try {
+            co_await replace_older();
+            delay_ms = token_read_interval_ms;
+        } catch (const std::exception&) {
+            delay_ms = token_retry_ms;
+        }
+    } while (std::exchange(runs_again_, false));
+    is_busy_ = false;
+    host_.loop().cancel(timer_);
+    timer_ = host_.loop().call_after_ms(delay_ms, [this] { synchronize(); });
+}
+
+// If another machine overwrites the setting with an older token, the next synchronize() repairs it.
+Task<> RefreshTokenKeeper::replace_older() {
+    const RefreshToken::Version stored = stored_in(co_await directory_.read_settings());
+    token_->adopt(stored);
+    is_ready_ = true;
+    const RefreshToken::Version newest = token_->newest();
+    if (newest.number == stored.number) co_return;
+    const std::int64_t now_us = host_.loop().now_us();
+    if (paid_until_us_ - now_us >= token_writes_at_once * token_write_interval_us) co_return;
+    paid_until_us_ = std::max(paid_until_us_, now_us) + token_write_interval_us;
+    const nlohmann::json version{{"token", newest.text}, {"number", newest.number}};
+    const nlohmann::json setting{{"value", sealer_.encrypt(json_text(version))}};
+    co_await directory_.ask("PUT", "/settings/" + setting_name_, setting);
 }
 
 RefreshToken::Version RefreshTokenKeeper::stored_in(const nlohmann::json& settings) const {
@@ -64,27 +83,6 @@ RefreshToken::Version RefreshTokenKeeper::stored_in(const nlohmann::json& settin
         return {stored.at("token"), stored.at("number")};
     }
     return {};
-}
-
-// If another machine overwrites the setting with an older token, the next synchronize() repairs it.
-void RefreshTokenKeeper::store(const RefreshToken::Version& newest, const Responder& done) {
-    const std::int64_t now_us = host_.loop().now_us();
-    if (paid_until_us_ - now_us >= token_writes_at_once * token_write_interval_us) {
-        return done(no_content());
-    }
-    paid_until_us_ = std::max(paid_until_us_, now_us) + token_write_interval_us;
-    const nlohmann::json stored{{"token", newest.text}, {"number", newest.number}};
-    directory_.ask("PUT", "/settings/" + setting_name_,
-                   {{"value", sealer_.encrypt(json_text(stored))}}, done,
-                   [done](const nlohmann::json&) { done(no_content()); });
-}
-
-void RefreshTokenKeeper::finish(bool has_succeeded) {
-    is_busy_ = false;
-    if (runs_again_) return synchronize();
-    host_.loop().cancel(timer_);
-    timer_ = host_.loop().call_after_ms(has_succeeded ? token_read_interval_ms : token_retry_ms,
-                                        [this] { synchronize(); });
 }
 
 }  // namespace gavel::accounts

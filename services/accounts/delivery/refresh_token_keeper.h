@@ -8,6 +8,7 @@
 #include "common/host/host.h"
 #include "common/mail/refresh_token.h"
 #include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/accounts/records/directory.h"
 #include "services/accounts/records/mailed_link.h"
 
@@ -35,9 +36,10 @@ class RefreshTokenKeeper {
     bool is_ready() const { return is_ready_; }
 
   private:
+    // Repeats replace_older() while runs_again_, and then sets the timer.
+    Task<> run();
+    Task<> replace_older();
     RefreshToken::Version stored_in(const nlohmann::json& settings) const;
-    void store(const RefreshToken::Version& newest, const Responder& done);
-    void finish(bool has_succeeded);
 
     Host& host_;
     Directory& directory_;
@@ -49,7 +51,8 @@ class RefreshTokenKeeper {
     bool runs_again_ = false;         // the token was replaced while it was busy
     std::int64_t paid_until_us_ = 0;  // rate limit, in loop time: each write adds an hour
     TimerId timer_;
-    Lifetime lifetime_;
+    Lifetime lifetime_;  // for the token's callback, which the mail thread posts to the loop
+    Tasks tasks_;
 };
 
 }  // namespace gavel::accounts

@@ -205,22 +205,22 @@ AccountNumber account_of(const JSONRequest& request) {
     return *number;
 }
 
-void answer_from(AccountsDisk& disk, const Responder& respond,
-                 std::function<Response(AccountsStore&)> work) {
-    const bool queued = disk.run(
-        [work = std::move(work)](AccountsStore& store) {
-            try {
-                return work(store);
-            } catch (const HTTPError& error) {
-                return Response(JSONResponse::error(error));
-            }
-        },
-        [respond](const std::optional<StorageError>& error, Response response) {
-            respond(error ? response_to(*error) : std::move(response));
-        });
-    if (!queued) {
-        respond(JSONResponse::unavailable("the accounts service is overloaded, try again"));
-    }
+Task<Response> answer_from(AccountsDisk& disk, std::function<Response(AccountsStore&)> work) {
+    auto answer = [work = std::move(work)](AccountsStore& store) {
+        try {
+            return work(store);
+        } catch (const HTTPError& error) {
+            return Response(JSONResponse::error(error));
+        }
+    };
+    return task_from<Response>([&](const Completion<Response>& done) {
+        auto finish = [end = done](const std::optional<StorageError>& error, Response response) {
+            end(error ? response_to(*error) : std::move(response));
+        };
+        if (!disk.run(std::move(answer), std::move(finish))) {
+            done(JSONResponse::unavailable(disk_overloaded));
+        }
+    });
 }
 
 }  // namespace gavel::accounts

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/runtime/task.h"
 #include "services/accounts/records/mail_store.h"
 #include "services/accounts/release_0_2/older_tables.h"
 #include "services/contract/account.h"
@@ -79,8 +80,11 @@ AccountNumber account_of(const JSONRequest& request);
 
 using AccountsDisk = StoreThread<AccountsStore>;
 
-// Runs `work` on the disk thread, and answers with its response. `work` may throw HTTPError.
-void answer_from(AccountsDisk& disk, const Responder& respond,
-                 std::function<Response(AccountsStore&)> work);
+// The error text of the 503 when the queue of the disk thread is full.
+inline constexpr const char* disk_overloaded = "the accounts service is overloaded, try again";
+
+// Runs `work` on the disk thread. The task has its response, which is an error response if the
+// disk has failed or `work` has thrown HTTPError.
+Task<Response> answer_from(AccountsDisk& disk, std::function<Response(AccountsStore&)> work);
 
 }  // namespace gavel::accounts

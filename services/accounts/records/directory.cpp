@@ -11,28 +11,10 @@
 namespace gavel::accounts {
 namespace {
 
-Directory::UseObject with_holder(Directory::UseHolder then) {
-    return [then = std::move(then)](const nlohmann::json& answer) {
-        if (answer.at("account").is_null()) return then({});
-        then({answer.at("account"), answer.at("person"), text_member(answer, "record"),
-              answer.value("revocations", std::uint32_t{0}), text_member(answer, "generation"),
-              answer.value("is_lost", false),
-              answer.value("merged", std::vector<AccountNumber>())});
-    };
-}
-
-void answering_errors(const Responder& respond, const std::function<void()>& work) {
-    try {
-        work();
-    } catch (const HTTPError& error) {
-        respond(JSONResponse::error(error));
-    } catch (const nlohmann::json::exception&) {
-        respond(JSONResponse::error(502, "the auction service's answer cannot be read"));
-    }
-}
+using nlohmann::json;
 
 ServiceRequest house_request(const char* method, const std::string& target,
-                             const nlohmann::json& body) {
+                             const json& body = nullptr) {
     ServiceRequest request = by_house(method, target, body.is_null() ? "" : json_text(body));
     request.idempotent = true;
     request.timeout_ms = limits::cluster_timeout_ms;
@@ -42,6 +24,17 @@ ServiceRequest house_request(const char* method, const std::string& target,
 
 std::string person_path(AccountNumber account) {
     return "/people/" + std::to_string(account);
+}
+
+Holder holder_in(const json& answer) {
+    if (answer.at("account").is_null()) return {};
+    return {answer.at("account"),
+            answer.at("person"),
+            text_member(answer, "record"),
+            answer.value("revocations", std::uint32_t{0}),
+            text_member(answer, "generation"),
+            answer.value("is_lost", false),
+            answer.value("merged", std::vector<AccountNumber>())};
 }
 
 }  // namespace
@@ -59,55 +52,46 @@ std::string Holder::address_for_messages() const {
     return person.value("quiet", false) ? "" : text("email");
 }
 
-Responder refusing_with(const HTTPError& instead, const Responder& respond) {
-    return Responder([instead, respond](Response answer) {
-        const bool is_refused =
-            answer.status == 404 || answer.status == 409 || answer.status == 412;
-        respond(is_refused ? JSONResponse::error(instead) : std::move(answer));
-    });
+bool contradicts_records(const HTTPError& error) {
+    return error.status() == 404 || error.status() == 409 || error.status() == 412;
 }
 
-void Directory::ask(const char* method, const std::string& target, const nlohmann::json& body,
-                    const Responder& respond, UseObject then, std::string_view key) {
+// ---- Requests ----------------------------------------------------------------------------------
+
+Task<json> Directory::get(const std::string& target) {
+    return send(house_request("GET", target));
+}
+
+Task<json> Directory::ask(const char* method, const std::string& target, const json& body,
+                          std::string_view key) {
     ServiceRequest request = house_request(method, target, body);
     if (!key.empty()) {
         request.headers.set("Idempotency-Key", key);
         request.headers.set(client_header, "0");  // so that the key is the same on every machine
     }
-    send(std::move(request), respond, std::move(then));
+    return send(std::move(request));
 }
 
-void Directory::send(ServiceRequest request, const Responder& respond, UseObject then) {
-    const auto use = [respond, then = std::move(then)](ServiceResult result) {
-        if (!result.ok() || result.response.status >= 300) {
-            return respond(passed_back(std::move(result), "auction service"));
-        }
-        const std::string& text = result.response.body;
-        answering_errors(respond,
-                         [&] { then(text.empty() ? nlohmann::json::object() : parse_json(text)); });
-    };
+Task<json> Directory::send(ServiceRequest request) {
     ServiceClient& client = request.target.starts_with("/people") ? people_ : auctions_;
-    client.send(std::move(request), lifetime_.guard(use));
+    co_return object_of(co_await pass_on(client, "auction service", std::move(request)));
 }
+
+// ---- The house ---------------------------------------------------------------------------------
 
 // If the logo cannot be read, the mail is sent without it, and the next mail requests it again.
-void Directory::read_house(const Responder& respond, std::function<void(const House&)> then) {
-    const auto use = [this, respond, then = std::move(then)](const nlohmann::json& profile) {
-        const std::string hash = text_member(profile, "logo");
-        if (hash.empty()) return then({profile});
-        if (hash == logo_hash_) return then({profile, logo_});
-        ServiceRequest request = by_house("GET", "/images/" + hash, "");
-        request.idempotent = true;
+Task<House> Directory::read_house() {
+    House house;
+    house.profile = co_await get("/house");
+    const std::string hash = text_member(house.profile, "logo");
+    if (hash.empty()) co_return house;
+    if (hash != logo_hash_) {
+        ServiceRequest request = by_house("GET", "/images/" + hash);
         request.timeout_ms = limits::probe_timeout_ms;
-        const auto use_logo = [=, this](const ServiceResult& result) {
-            keep_logo(hash, result);
-            answering_errors(respond, [&] {
-                then({profile, hash == logo_hash_ ? logo_ : nullptr});
-            });
-        };
-        auctions_.send(std::move(request), lifetime_.guard(use_logo));
-    };
-    ask("GET", "/house", nullptr, respond, use);
+        keep_logo(hash, co_await auctions_.call(std::move(request)));
+    }
+    if (hash == logo_hash_) house.logo = logo_;
+    co_return house;
 }
 
 void Directory::keep_logo(const std::string& hash, const ServiceResult& result) {
@@ -120,42 +104,63 @@ void Directory::keep_logo(const std::string& hash, const ServiceResult& result) 
         MailFile{std::string(image.headers.find("Content-Type").value_or("")), image.body, "logo"});
 }
 
-void Directory::read(AccountNumber account, const Responder& respond, UseHolder then) {
-    ask("GET", person_path(account), nullptr, respond, with_holder(std::move(then)));
+Task<json> Directory::read_settings() {
+    json answer = co_await get("/settings?level=linearizable");
+    co_return std::move(answer.at("settings"));
 }
 
-void Directory::read_for(const Caller& caller, AccountNumber account, const Responder& respond,
-                         UseHolder then) {
-    ServiceRequest request = house_request("GET", person_path(account), nullptr);
+Task<> Directory::create_setting(std::string name, std::string value) {
+    const json settings = co_await read_settings();
+    for (const json& setting : settings) {
+        if (setting.at("name") == name) co_return;
+    }
+    const json creation{{"value", value}, {"when", "new"}};
+    co_await ask("PUT", "/settings/" + name, creation);
+}
+
+// ---- People ------------------------------------------------------------------------------------
+
+Task<Holder> Directory::send_for_holder(ServiceRequest request) {
+    const json answer = co_await send(std::move(request));
+    co_return holder_in(answer);
+}
+
+Task<Holder> Directory::read(AccountNumber account) {
+    return send_for_holder(house_request("GET", person_path(account)));
+}
+
+Task<Holder> Directory::read_for(const Caller& caller, AccountNumber account) {
+    ServiceRequest request = house_request("GET", person_path(account));
     request.caller = caller;
-    send(std::move(request), respond, with_holder(std::move(then)));
+    return send_for_holder(std::move(request));
 }
 
-void Directory::read_recipient(AccountNumber account, const Responder& respond, UseHolder then) {
-    ask("GET", person_path(account) + "?holder=1", nullptr, respond, with_holder(std::move(then)));
+Task<Holder> Directory::read_recipient(AccountNumber account) {
+    return send_for_holder(house_request("GET", person_path(account) + "?holder=1"));
 }
 
-void Directory::find(const std::string& identity, const Responder& respond, UseHolder then) {
-    ask("POST", "/people/find", {{"identity", identity}}, respond, with_holder(std::move(then)));
+Task<Holder> Directory::find(const std::string& identity) {
+    return send_for_holder(house_request("POST", "/people/find", {{"identity", identity}}));
 }
 
-void Directory::sign_up(const std::string& identity, const nlohmann::json& person,
-                        const Responder& respond, UseHolder then, const nlohmann::json& link) {
-    ask("POST", "/people", {{"identity", identity}, {"patch", person}, {"use", link}}, respond,
-        with_holder(std::move(then)));
+Task<Holder> Directory::sign_up(const std::string& identity, const json& person, const json& link) {
+    return send_for_holder(house_request(
+        "POST", "/people", {{"identity", identity}, {"patch", person}, {"use", link}}));
 }
 
-void Directory::change(AccountNumber account, const nlohmann::json& change,
-                       const Responder& respond, UseHolder then) {
-    ask("PATCH", person_path(account), change, respond, with_holder(std::move(then)));
+Task<Holder> Directory::change(AccountNumber account, const json& change) {
+    return send_for_holder(house_request("PATCH", person_path(account), change));
 }
 
-void Directory::summarize(const std::vector<AccountNumber>& accounts, bool only_public,
-                          const Responder& respond, UseObject then) {
-    ask("GET",
-        "/people?numbers=" + account_numbers_text(accounts) + (only_public ? "&public=1" : ""),
-        nullptr, respond,
-        [then = std::move(then)](const nlohmann::json& answer) { then(answer.at("people")); });
+Task<Holder> Directory::patch(AccountNumber account, const json& members) {
+    return change(account, {{"patch", members}});
+}
+
+Task<json> Directory::summarize(std::vector<AccountNumber> accounts, bool only_public) {
+    const std::string target =
+        "/people?numbers=" + account_numbers_text(accounts) + (only_public ? "&public=1" : "");
+    json answer = co_await get(target);
+    co_return std::move(answer.at("people"));
 }
 
 }  // namespace gavel::accounts

@@ -1,16 +1,16 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/http/caller.h"
 #include "common/http/client/service_client.h"
 #include "common/mail/mail.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/contract/account.h"
 
 namespace gavel::accounts {
@@ -38,57 +38,61 @@ struct House {
     std::shared_ptr<const MailFile> logo = nullptr;  // null also if it cannot be read now
 };
 
-// A client of the auction service, which stores the people and the lots. If a request fails, or
-// `then` throws HTTPError, the error is sent to `respond`. Loop thread only; borrows the clients.
+// A client of the auction service, which stores the people and the lots. A task throws HTTPError if
+// its request fails or is refused, and an exception of the JSON library if the answer cannot be
+// read. Loop thread only; borrows the clients, and must outlive its tasks.
 class Directory {
   public:
-    using UseObject = std::function<void(const nlohmann::json&)>;
-    using UseHolder = std::function<void(const Holder&)>;
-
     // `people` answers the routes under /people (OlderPeopleMove).
     Directory(ServiceClient& auctions, ServiceClient& people)
         : auctions_(auctions), people_(people) {}
 
-    void read(AccountNumber account, const Responder& respond, UseHolder then);
+    Task<Holder> read(AccountNumber account);
     // Like read(), but fails with 401 if the caller's credential has ended. A change on the
     // condition of the holder's `revocations` therefore cannot follow the end of all sessions.
-    void read_for(const Caller& caller, AccountNumber account, const Responder& respond,
-                  UseHolder then);
+    Task<Holder> read_for(const Caller& caller, AccountNumber account);
     // Like read(), but for an account that was merged into another one, reads that other account.
-    void read_recipient(AccountNumber account, const Responder& respond, UseHolder then);
-    void find(const std::string& identity, const Responder& respond, UseHolder then);
-    // Finds the owner of the identity, or creates an account for the person. If `link` is given, it
-    // holds the hashes `link` and `cookie` of a mailed link, and a link that was already used is
+    Task<Holder> read_recipient(AccountNumber account);
+    Task<Holder> find(const std::string& identity);
+    // Finds the owner of the identity, or creates an account for the person. Unless `link` is null,
+    // it holds the hashes `link` and `cookie` of a mailed link, and a link that was already used is
     // refused.
-    void sign_up(const std::string& identity, const nlohmann::json& person,
-                 const Responder& respond, UseHolder then, const nlohmann::json& link = nullptr);
+    Task<Holder> sign_up(const std::string& identity, const nlohmann::json& person,
+                         const nlohmann::json& link);
     // `change` has `patch`, and perhaps conditions.
-    void change(AccountNumber account, const nlohmann::json& change, const Responder& respond,
-                UseHolder then);
-    // Passes {NUMBER: summary_of_person()}.
-    void summarize(const std::vector<AccountNumber>& accounts, bool only_public,
-                   const Responder& respond, UseObject then);
+    Task<Holder> change(AccountNumber account, const nlohmann::json& change);
+    // A change without conditions.
+    Task<Holder> patch(AccountNumber account, const nlohmann::json& members);
+    // {NUMBER: summary_of_person()}
+    Task<nlohmann::json> summarize(std::vector<AccountNumber> accounts, bool only_public);
 
-    void read_house(const Responder& respond, std::function<void(const House&)> then);
+    Task<House> read_house();
+    // The list of the log's settings.
+    Task<nlohmann::json> read_settings();
+    // Does nothing if the setting exists. Fails with 409 if somebody else creates it meanwhile.
+    Task<> create_setting(std::string name, std::string value);
 
+    Task<nlohmann::json> get(const std::string& target);
     // Sends any request that is safe to repeat. If `body` is null, no body is sent. `key` is its
     // Idempotency-Key, if it has one.
-    void ask(const char* method, const std::string& target, const nlohmann::json& body,
-             const Responder& respond, UseObject then, std::string_view key = "");
+    Task<nlohmann::json> ask(const char* method, const std::string& target,
+                             const nlohmann::json& body, std::string_view key = "");
 
   private:
-    void send(ServiceRequest request, const Responder& respond, UseObject then);
+    Task<nlohmann::json> send(ServiceRequest request);
+    Task<Holder> send_for_holder(ServiceRequest request);
     void keep_logo(const std::string& hash, const ServiceResult& result);
 
     ServiceClient& auctions_;
     ServiceClient& people_;
     std::string logo_hash_;
     std::shared_ptr<const MailFile> logo_;  // of that hash; null: it is gone or too large
-    Lifetime lifetime_;
 };
 
-// Answers with `instead` in the place of the statuses 404, 409 and 412, and passes other
-// responses on.
-Responder refusing_with(const HTTPError& instead, const Responder& respond);
+// For RequestTasks::answer_unreadable_json_with(), in each handler that uses a Directory.
+inline constexpr const char* unreadable_answer = "the auction service's answer cannot be read";
+
+// True for the statuses 404, 409 and 412: a request was refused because of what is stored.
+bool contradicts_records(const HTTPError& error);
 
 }  // namespace gavel::accounts

@@ -1,13 +1,10 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
-#include <memory>
-#include <string>
 #include <vector>
 
 #include "common/http/client/service_client.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/accounts/records/accounts_store.h"
 
 namespace gavel::accounts {
@@ -32,18 +29,19 @@ class OlderPeopleMove : public ServiceClient {
 
     // Looks once a second until the log has all people.
     void start();
-    // Calls back at once if the people are known to be in the log. Otherwise asks the auction
+    // Ends at once if the people are known to be in the log. Otherwise asks the auction
     // service first, and waits for the move if this machine has to make it.
-    void find_place(std::function<void(Place)> then);
+    Task<Place> find_place();
     void send(ServiceRequest request, Callback callback) override;
     // True if the last request for the state was answered by a leader of release 0.2.
     bool has_older_leader() const { return has_older_leader_; }
 
   private:
-    void look();
-    void announce(Place place);
-    void move();
-    void send_batches(std::shared_ptr<std::vector<std::string>> bodies);
+    Task<> look_until_done();
+    Task<> answer_callers();
+    Task<Place> look();
+    Task<Place> move();
+    Task<> send_to_place(ServiceRequest request, Callback callback);
 
     Scheduler& loop_;
     ServiceClient& auctions_;
@@ -52,10 +50,9 @@ class OlderPeopleMove : public ServiceClient {
     bool has_people_;  // the file may have some
     bool has_older_leader_ = false;
     bool is_done_ = false;
-    bool is_busy_ = false;                               // with a question or with the move
-    std::vector<std::function<void(Place)>> waiting_;    // for the answer that is on its way
-    std::vector<std::function<void(Place)>> following_;  // came after that question was sent
-    Lifetime lifetime_;
+    bool is_busy_ = false;                      // with a question or with the move
+    std::vector<Completion<Place>> following_;  // callers that wait for the next question
+    Tasks tasks_;
 };
 
 }  // namespace gavel::accounts

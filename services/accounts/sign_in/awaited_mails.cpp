@@ -23,7 +23,8 @@ AwaitedMails::AwaitedMails(Host& host, AccountsDisk& disk, Mailer& mailer,
             continue;
         }
         const auto parts = parse_json(*text);
-        attempt({parts.at(0), parts.at(1), parts.at(2), {}, id, parts.at(3), parts.at(4)});
+        tasks_.add(
+            deliver({parts.at(0), parts.at(1), parts.at(2), {}, id, parts.at(3), parts.at(4)}));
     }
 }
 
@@ -39,21 +40,20 @@ void AwaitedMails::send(Mail mail) {
             return true;
         },
         [](const auto&, bool) {}));
-    attempt(mail);
+    tasks_.add(deliver(std::move(mail)));
 }
 
-void AwaitedMails::attempt(const Mail& mail) {
-    mailer_.send(mail, lifetime_.guard([this, mail](const MailOutcome& outcome) {
-        // After a failure the mailer pauses, which delays the next attempt.
-        if (outcome.result == MailResult::failed) return attempt(mail);
+Task<> AwaitedMails::deliver(Mail mail) {
+    for (;;) {
+        const MailOutcome outcome = co_await mailer_.send(mail);
+        if (outcome.result == MailResult::refused) ++given_up_;
+        if (outcome.result == MailResult::refused || outcome.result == MailResult::sent) break;
+        // After a failure the mailer itself pauses, which delays the next attempt.
         if (outcome.result == MailResult::deferred) {
-            host_.loop().call_after_ms(deferred_mail_ms,
-                                       lifetime_.guard([this, mail] { attempt(mail); }));
-            return;
+            co_await pause_ms(host_.loop(), deferred_mail_ms);
         }
-        given_up_ += outcome.result == MailResult::refused ? 1 : 0;
-        forget(mail.id);
-    }));
+    }
+    forget(mail.id);
 }
 
 void AwaitedMails::forget(const std::string& id) {

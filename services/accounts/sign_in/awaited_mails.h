@@ -7,7 +7,7 @@
 
 #include "common/mail/mailer.h"
 #include "common/metrics/metrics_page.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/accounts/records/accounts_store.h"
 #include "services/accounts/records/mailed_link.h"
 
@@ -31,7 +31,7 @@ class AwaitedMails {
     void append_to(MetricsPage& page) const;
 
   private:
-    void attempt(const Mail& mail);
+    Task<> deliver(Mail mail);
     void forget(const std::string& id);
 
     Host& host_;
@@ -39,7 +39,7 @@ class AwaitedMails {
     Mailer& mailer_;
     const Sealer sealer_;
     std::uint64_t given_up_ = 0;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::accounts

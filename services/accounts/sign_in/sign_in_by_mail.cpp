@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <exception>
 #include <utility>
 
 #include "common/http/invalid_field.h"
@@ -10,6 +11,7 @@
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/person.h"
+#include "services/contract/store_tasks.h"
 
 // The part of SignInHandler that sends mailed links, and follows them.
 namespace gavel::accounts {
@@ -20,6 +22,12 @@ using Use = MailedLink::Use;
 
 HTTPError used_link() {
     return {{410, "link_used"}, used_link_message};
+}
+
+HTTPError too_many_links() {
+    return {429,
+            "too many links were requested from here, try again in an hour",
+            {{"Retry-After", "3600"}}};
 }
 
 // Most servers deliver ann+1@example.org to ann@example.org.
@@ -42,231 +50,211 @@ std::string read_page(const json& object) {
     return page;
 }
 
+// The end of a link's URL. The link leads to the lot unless that is 0, and to the page unless "".
+std::string link_text(std::uint64_t auction_id, const std::string& secret,
+                      const std::string& page) {
+    const std::string lot = auction_id == 0 ? "" : std::to_string(auction_id) + '/';
+    return lot + secret + (page.empty() ? "" : "?page=" + percent_encode(page));
+}
+
 }  // namespace
 
 // ---- Sending -----------------------------------------------------------------------------------
 
-void SignInHandler::mail_link(const JSONRequest& request, const Responder& respond) {
+Task<Response> SignInHandler::mail_link(JSONRequest request) {
     if (!parts_.mails.has_server()) throw HTTPError(404, no_mail_server);
     const json& object = request.object();
     const std::int64_t now_us = parts_.host.wall_clock_us();
-    const MailedLink link{.expires_us = now_us + limits::mailed_link_us,
-                          .account = object.value("account", house_account),
-                          .email = read_email(object),
-                          .language = read_language(object),
-                          .region = read_region(object)};
-    const LinkRequest wanted{
-        .link = link,
-        .caller = request.caller(),
-        .mailbox = to_hex(bytes_of(hmac_sha256(parts_.secret, mailbox_of(link.email)))),
-        .auction_id = parse_id(text_member(object, "auction_id")).value_or(0),
-        .page = read_page(object),
-        .with_code = object.value("with_code", json()) == true};
+    MailedLink link{.expires_us = now_us + limits::mailed_link_us,
+                    .account = object.value("account", house_account),
+                    .email = read_email(object),
+                    .language = read_language(object),
+                    .region = read_region(object)};
+    const std::string mailbox =
+        to_hex(bytes_of(hmac_sha256(parts_.secret, mailbox_of(link.email))));
+    const std::uint64_t auction_id = parse_id(text_member(object, "auction_id")).value_or(0);
+    const std::string page = read_page(object);
+    const bool with_code = object.value("with_code", json()) == true;
     if (parts_.mails.is_full()) {
-        return respond(
-            JSONResponse::unavailable("too many mails are waiting, try again later", 60));
+        co_return JSONResponse::unavailable("too many mails are waiting, try again later", 60);
     }
-    const auto go_on = [this, wanted, respond](const std::optional<StorageError>& error,
-                                               MailStore::Quota quota) {
-        if (error || quota == MailStore::Quota::full) {
-            return respond(JSONResponse::unavailable("no mail can be sent now, try again later"));
-        }
-        if (quota == MailStore::Quota::client_used_up) {
-            return respond(JSONResponse::error(
-                HTTPError(429, "too many links were requested from here, try again in an hour",
-                          {{"Retry-After", "3600"}})));
-        }
+
+    json made = json::object();
+    if (co_await take_quota(mailbox, text_member(object, "client"), now_us)) {
+        link = co_await choose_use(link, request.caller());
+        const std::string secret = co_await make_secret(link);
+        const House house = co_await parts_.directory.read_house();
+        if (with_code) made = co_await make_code(mailbox, link.account, secret);
+        Mail mail = sign_in_mail({parts_.public_url, house.profile, link.language, "", house.logo},
+                                 link_text(auction_id, secret, page),
+                                 link.use == Use::new_address ? link.account : house_account,
+                                 text_member(made, "code"));
+        mail.to = link.email;
+        mail.awaited_until_us = link.expires_us;
+        parts_.mails.send(std::move(mail));
+    } else if (with_code) {
         // The answer must not reveal that others have requested links to this address.
-        if (quota != MailStore::Quota::granted) {
-            return make_code(wanted, "", respond, [](const std::string&) {});
-        }
-        choose_link(wanted, respond);
-    };
-    const bool is_queued = parts_.disk.run(
-        [mailbox = wanted.mailbox, client = text_member(object, "client"), now_us](
-            AccountsStore& store) { return store.mails().take_quota(mailbox, client, now_us); },
-        lifetime_.guard(go_on));
-    if (!is_queued) {
-        respond(JSONResponse::unavailable("the accounts service is overloaded, try again"));
+        made = co_await make_code(mailbox, link.account, "");
     }
+    made.erase("code");
+    co_return JSONResponse(202, made);
+}
+
+Task<bool> SignInHandler::take_quota(std::string mailbox, std::string client, std::int64_t now_us) {
+    const auto taken = run_on(
+        parts_.disk,
+        [mailbox = std::move(mailbox), client = std::move(client), now_us](AccountsStore& store) {
+            return store.mails().take_quota(mailbox, client, now_us);
+        });
+    const auto quota = co_await taken;
+    if (!quota.was_queued) throw HTTPError(JSONResponse::unavailable(disk_overloaded));
+    if (quota.error || quota.value == MailStore::Quota::full) {
+        throw HTTPError(JSONResponse::unavailable("no mail can be sent now, try again later"));
+    }
+    if (quota.value == MailStore::Quota::client_used_up) throw too_many_links();
+    co_return quota.value == MailStore::Quota::granted;
 }
 
 // If the address belongs to an account, the link signs in to that account, even if a different
 // account requested the link.
-void SignInHandler::choose_link(LinkRequest wanted, const Responder& respond) {
-    auto send_for = [this, wanted, respond](Use use, const Holder& holder) mutable {
-        MailedLink& link = wanted.link;
-        link.use = use;
-        link.account = holder.account;
-        link.revocations = holder.revocations;
-        link.generation = holder.generation;
-        if (link.language.empty()) link.language = holder.text("language");
-        send_link(wanted, respond);
-    };
-    auto choose = [this, asking = wanted.link.account, caller = wanted.caller, respond,
-                   send_for](const Holder& owner) mutable {
-        if (owner.account != house_account) return send_for(Use::sign_in, owner);
-        if (asking == house_account) return send_for(Use::sign_up, owner);
-        parts_.directory.read_for(
-            caller, asking, respond,
-            [send_for](const Holder& holder) mutable { send_for(Use::new_address, holder); });
-    };
-    parts_.directory.find(email_identity(wanted.link.email), respond, choose);
+Task<MailedLink> SignInHandler::choose_use(MailedLink link, Caller caller) {
+    Holder holder = co_await parts_.directory.find(email_identity(link.email));
+    if (holder.account != house_account) {
+        link.use = Use::sign_in;
+    } else if (link.account == house_account) {
+        link.use = Use::sign_up;
+    } else {
+        link.use = Use::new_address;
+        holder = co_await parts_.directory.read_for(caller, link.account);
+    }
+    link.account = holder.account;
+    link.revocations = holder.revocations;
+    link.generation = holder.generation;
+    if (link.language.empty()) link.language = holder.text("language");
+    co_return link;
 }
 
-void SignInHandler::send_link(const LinkRequest& wanted, const Responder& respond) {
-    const auto send = [this, wanted](const House& house, const std::string& secret,
-                                     const std::string& code) {
-        const MailedLink& link = wanted.link;
-        const std::string lot =
-            wanted.auction_id == 0 ? "" : std::to_string(wanted.auction_id) + '/';
-        const std::string query = wanted.page.empty() ? "" : "?page=" + percent_encode(wanted.page);
-        Mail mail = sign_in_mail({parts_.public_url, house.profile, link.language, "", house.logo},
-                                 lot + secret + query,
-                                 link.use == Use::new_address ? link.account : house_account, code);
-        mail.to = link.email;
-        mail.awaited_until_us = link.expires_us;
-        parts_.mails.send(std::move(mail));
-    };
-    const auto write = [this, wanted, respond, send](const std::string& secret) {
-        parts_.directory.read_house(respond, [=, this](const House& house) {
-            make_code(wanted, secret, respond, std::bind_front(send, house, secret));
+Task<std::string> SignInHandler::make_secret(MailedLink link) {
+    const OlderPeopleMove::Place place = co_await parts_.older.find_place();
+    if (place == OlderPeopleMove::Place::log) co_return link.secret(parts_.links);
+    // A gateway of release 0.2 forwards only the hash of a link, so the link cannot carry its own
+    // data. It is stored in the file instead.
+    std::string secret =
+        std::string(mailed_link_prefix) + base64url(parts_.host.random_bytes(limits::salt_bytes));
+    const Task<Response> stored = answer_from(
+        parts_.disk, [link, secret, now_us = parts_.host.wall_clock_us()](AccountsStore& store) {
+            store.older().add_link(sha256_text(secret), link, now_us);
+            return no_content();
         });
-    };
-    parts_.older.find_place(
-        [this, link = wanted.link, respond, write](OlderPeopleMove::Place place) {
-            if (place == OlderPeopleMove::Place::log) return write(link.secret(parts_.links));
-            // A gateway of release 0.2 forwards only the hash of a link, so the link cannot carry
-            // its own data. It is stored in the file instead.
-            const std::string secret = std::string(mailed_link_prefix) +
-                                       base64url(parts_.host.random_bytes(limits::salt_bytes));
-            const Responder stored(lifetime_.guard([respond, write, secret](Response answer) {
-                if (answer.status != 204) return respond(std::move(answer));
-                write(secret);
-            }));
-            answer_from(parts_.disk, stored,
-                        [link, secret, now_us = parts_.host.wall_clock_us()](AccountsStore& store) {
-                            store.older().add_link(sha256_text(secret), link, now_us);
-                            return no_content();
-                        });
-        });
+    Response answer = co_await stored;
+    if (answer.status != 204) throw HTTPError(std::move(answer));
+    co_return secret;
 }
 
-void SignInHandler::make_code(const LinkRequest& wanted, const std::string& secret,
-                              const Responder& respond,
-                              const std::function<void(const std::string&)>& then) {
-    const auto finish = [then](json made) {
-        then(text_member(made, "code"));
-        made.erase("code");
-        return JSONResponse(202, made);
-    };
-    if (!wanted.with_code) return respond(finish(json::object()));
-    // The link is mailed even if the leader makes no code, as one of an earlier release cannot.
-    // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
-    const Responder answer(lifetime_.guard([finish, respond](Response response) {
-        if (response.status != 202) return respond(finish(json::object()));
-        respond(std::move(response));
-    }));
-    const json code{
-        {"mailbox", wanted.mailbox}, {"account", wanted.link.account}, {"link", secret}};
-    parts_.directory.ask("POST", "/codes", code, answer,
-                         [finish, answer](const json& made) { answer(finish(made)); });
+Task<json> SignInHandler::make_code(std::string mailbox, AccountNumber account,
+                                    std::string secret) {
+    const json code{{"mailbox", mailbox}, {"account", account}, {"link", secret}};
+    try {
+        co_return co_await parts_.directory.ask("POST", "/codes", code);
+    } catch (const std::exception&) {
+        // The link is mailed even if the leader makes no code, as one of an earlier release cannot.
+        co_return json::object();
+    }
 }
 
-void SignInHandler::inform_former_address(const Holder& before) {
-    if (!parts_.mails.has_server() || before.text("email").empty()) return;
-    const auto write = [this, before](const House& house) {
-        Mail mail = former_address_mail(
-            {parts_.public_url, house.profile, before.text("language"), "", house.logo},
-            before.account);
-        mail.to = before.text("email");
-        mail.awaited_until_us = parts_.host.wall_clock_us() + limits::message_keep_us;
-        parts_.mails.send(std::move(mail));
-    };
-    const Responder without_profile(lifetime_.guard([write](const Response& answer) {
-        if (answer.status != 204) write({});
-    }));
-    parts_.directory.read_house(without_profile, [=](const House& house) {
-        write(house);
-        without_profile(no_content());
-    });
+Task<> SignInHandler::inform_former_address(Holder before) {
+    if (!parts_.mails.has_server() || before.text("email").empty()) co_return;
+    House house;
+    try {
+        house = co_await parts_.directory.read_house();
+    } catch (const std::exception&) {
+        // The mail is sent without the house's profile.
+    }
+    Mail mail = former_address_mail(
+        {parts_.public_url, house.profile, before.text("language"), "", house.logo},
+        before.account);
+    mail.to = before.text("email");
+    mail.awaited_until_us = parts_.host.wall_clock_us() + limits::message_keep_us;
+    parts_.mails.send(std::move(mail));
 }
 
 // ---- Following ---------------------------------------------------------------------------------
 
-void SignInHandler::use_link(const json& object, const Responder& respond) {
+Task<Response> SignInHandler::use_link(json object) {
     const std::string sealed = text_member(object, "sealed");
     const std::int64_t now_us = parts_.host.wall_clock_us();
-    LinkUse use{text_member(object, "link"), text_member(object, "cookie"),
-                refusing_with(used_link(), respond)};
+    LinkUse use{text_member(object, "link"), text_member(object, "cookie")};
     if (const auto link = MailedLink::read(sealed, parts_.links)) {
-        if (link->expires_us <= now_us) return use.respond(JSONResponse::error(used_link()));
+        if (link->expires_us <= now_us) throw used_link();
         use.link = sha256_text(sealed);
-        return follow(*link, use);
+        co_return co_await follow(*link, use);
     }
-    const bool is_queued = parts_.disk.run(
-        [link = use.link, cookie = use.cookie, now_us](AccountsStore& store) {
-            return store.older().use_link(link, cookie, now_us);
-        },
-        lifetime_.guard([this, use](const auto& error, const std::optional<MailedLink>& link) {
-            if (error) return use.respond(response_to(*error));
-            if (!link) return use.respond(JSONResponse::error(used_link()));
-            follow(*link, use);
-        }));
-    if (!is_queued) {
-        use.respond(JSONResponse::unavailable("the accounts service is overloaded, try again"));
-    }
+    const auto lookup = run_on(parts_.disk, [use, now_us](AccountsStore& store) {
+        return store.older().use_link(use.link, use.cookie, now_us);
+    });
+    const auto stored = co_await lookup;
+    if (!stored.was_queued) co_return JSONResponse::unavailable(disk_overloaded);
+    if (stored.error) co_return response_to(*stored.error);
+    if (!stored.value) throw used_link();
+    co_return co_await follow(*stored.value, use);
 }
 
 // A right code stands for the link in its mail. So the two work once in all, and whatever revokes
 // the link also revokes the code.
-void SignInHandler::use_code(const json& object, const Responder& respond) {
-    const Responder answer = refusing_with({{410, "link_only"}, link_only_message}, respond);
-    const auto use = [this, answer, cookie = text_member(object, "cookie")](const json& right) {
-        const std::string sealed = text_member(right, "link");
-        const auto link = MailedLink::read(sealed, parts_.links);
-        if (!link || link->expires_us <= parts_.host.wall_clock_us()) throw used_link();
-        follow(*link, {sha256_text(sealed), cookie, refusing_with(used_link(), answer), true});
-    };
+Task<Response> SignInHandler::use_code(json object) {
     const json guess{{"challenge", text_member(object, "challenge")},
                      {"code", text_member(object, "digits")}};
-    parts_.directory.ask("POST", "/codes/check", guess, answer, use);
-}
-
-// In links of release 0.2, and in sign-up links, the generation is empty.
-void SignInHandler::follow(const MailedLink& link, const LinkUse& use) {
-    if (link.use == Use::sign_up) {
-        const auto admit = [this, link, use](const Holder& holder) {
-            if (holder.account != house_account) return note_use(link, holder, 0, use);
-            use.respond(JSONResponse(200, {{"account", nullptr}, {"email", link.email}}));
-        };
-        return parts_.directory.sign_up(
-            email_identity(link.email), with_address(link.email, link.language, link.region),
-            use.respond, admit, {{"link", use.link}, {"cookie", use.cookie}});
+    std::string sealed;
+    try {
+        sealed = text_member(co_await parts_.directory.ask("POST", "/codes/check", guess), "link");
+    } catch (const HTTPError& error) {
+        if (contradicts_records(error)) throw HTTPError({410, "link_only"}, link_only_message);
+        throw;
     }
-    parts_.directory.read(link.account, use.respond, [this, link, use](const Holder& holder) {
-        if (holder.generation != link.generation) throw used_link();
-        if (link.use == Use::new_address) return change_address(link, holder, use);
-        note_use(link, holder, link.revocations, use);
-    });
+    const auto link = MailedLink::read(sealed, parts_.links);
+    if (!link || link->expires_us <= parts_.host.wall_clock_us()) throw used_link();
+    const LinkUse use{sha256_text(sealed), text_member(object, "cookie"), true};
+    co_return co_await follow(*link, use);
 }
 
-// Changing the address increments the account's revocation count, which invalidates all its mailed
-// links. So the use of this link is recorded with the incremented count.
-void SignInHandler::change_address(const MailedLink& link, const Holder& holder,
-                                   const LinkUse& use) {
-    if (holder.text("email") == link.email)
-        return note_use(link, holder, link.revocations + 1, use);
+Task<Response> SignInHandler::follow(MailedLink link, LinkUse use) {
+    try {
+        if (link.use == Use::sign_up) {
+            const json person = with_address(link.email, link.language, link.region);
+            const json hashes{{"link", use.link}, {"cookie", use.cookie}};
+            const Holder created =
+                co_await parts_.directory.sign_up(email_identity(link.email), person, hashes);
+            if (created.account != house_account) {
+                co_return co_await note_use(link, created, 0, use);
+            }
+            co_return JSONResponse(200, {{"account", nullptr}, {"email", link.email}});
+        }
+        Holder holder = co_await parts_.directory.read(link.account);
+        // In links of release 0.2, the generation is empty.
+        if (holder.generation != link.generation) throw used_link();
+        if (link.use != Use::new_address) {
+            co_return co_await note_use(link, holder, link.revocations, use);
+        }
+        // Changing the address increments the account's revocation count, which invalidates all its
+        // mailed links. So the use of this link is recorded with the incremented count.
+        if (holder.text("email") != link.email) holder = co_await change_address(link, holder);
+        co_return co_await note_use(link, holder, link.revocations + 1, use);
+    } catch (const HTTPError& error) {
+        if (contradicts_records(error)) throw used_link();
+        throw;
+    }
+}
+
+Task<Holder> SignInHandler::change_address(MailedLink link, Holder holder) {
     const json change{{"patch", with_address(link.email, link.language, link.region)},
                       {"if_revocations", link.revocations}};
-    parts_.directory.change(holder.account, change, use.respond, [=, this](const Holder& changed) {
-        inform_former_address(holder);
-        note_use(link, changed, link.revocations + 1, use);
-    });
+    Holder changed = co_await parts_.directory.change(holder.account, change);
+    tasks_.add(inform_former_address(std::move(holder)));
+    co_return changed;
 }
 
-void SignInHandler::note_use(const MailedLink& link, const Holder& holder,
-                             std::uint32_t revocations, const LinkUse& use) {
+Task<Response> SignInHandler::note_use(MailedLink link, Holder holder, std::uint32_t revocations,
+                                       LinkUse use) {
     // The log remembers the use for a while after the link expires, because a machine whose clock
     // is behind would still accept the link.
     const std::int64_t lifetime_us =
@@ -275,24 +263,18 @@ void SignInHandler::note_use(const MailedLink& link, const Holder& holder,
                     {"cookie", use.cookie},
                     {"revocations", revocations},
                     {"lifetime_us", lifetime_us}};
+    co_await parts_.directory.ask("POST", "/people/" + std::to_string(holder.account) + "/links",
+                                  note);
+    json patch = json::object();
+    if (!link.language.empty() && link.language != holder.text("language")) {
+        patch["language"] = link.language;
+    }
+    if (!link.region.empty() && link.region != holder.text("region")) patch["region"] = link.region;
+    if (!patch.empty()) holder = co_await parts_.directory.patch(holder.account, patch);
     const char* const proof = use.is_by_code             ? "code"
                               : link.use == Use::message ? "message"
                                                          : "mail";
-    const auto admit = [this, link, holder, revocations, proof,
-                        respond = use.respond](const json&) {
-        const auto answer = [respond, revocations, proof](const Holder& known) {
-            respond(proved(known.account, revocations, proof));
-        };
-        json patch = json::object();
-        for (const auto& [name, value] :
-             {std::pair("language", link.language), {"region", link.region}}) {
-            if (!value.empty() && value != holder.text(name)) patch[name] = value;
-        }
-        if (patch.empty()) return answer(holder);
-        parts_.directory.change(holder.account, {{"patch", patch}}, respond, answer);
-    };
-    parts_.directory.ask("POST", "/people/" + std::to_string(holder.account) + "/links", note,
-                         use.respond, admit);
+    co_return proved(holder.account, revocations, proof);
 }
 
 }  // namespace gavel::accounts

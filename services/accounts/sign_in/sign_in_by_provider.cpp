@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/json.h"
+#include "common/http/client/forwarding.h"
 #include "common/http/json_request.h"
 #include "services/accounts/mails/recipient.h"
 #include "services/accounts/sign_in/sign_in_handler.h"
@@ -16,9 +16,8 @@ using nlohmann::json;
 
 // Each call blocks for a round trip to the provider, so several threads are needed when many people
 // sign in at once.
-void SignInHandler::ask_provider(const Responder& respond,
-                                 std::function<Response(Provider&)> work) {
-    if (!provider_) return respond(JSONResponse::error(404, "this server has no sign-in provider"));
+Task<Response> SignInHandler::ask_provider(std::function<Response(Provider&)> work) {
+    if (!provider_) throw HTTPError(404, "this server has no sign-in provider");
     auto thread = std::min_element(
         provider_threads_.begin(), provider_threads_.end(),
         [](const auto& a, const auto& b) { return a.calls.use_count() < b.calls.use_count(); });
@@ -31,50 +30,48 @@ void SignInHandler::ask_provider(const Responder& respond,
     const BlockingReads reads{parts_.host.loop(), *thread->executor, "accounts_service",
                               "the provider's answer",
                               "too many people sign in at once, try again"};
-    reads.answer(
-        Responder([respond, call = thread->calls](Response answer) { respond(std::move(answer)); }),
-        [&provider = *provider_, work = std::move(work)] { return work(provider); });
+    return task_from<Response>([&](const auto& done) {
+        reads.answer(
+            Responder([done, call = thread->calls](Response answer) { done(std::move(answer)); }),
+            [&provider = *provider_, work = std::move(work)] { return work(provider); });
+    });
 }
 
-void SignInHandler::begin_with_provider(const JSONRequest& request, const Responder& respond) {
-    ask_provider(respond, [secret = text_member(request.object(), "secret"),
-                           now_us = parts_.host.wall_clock_us()](Provider& provider) {
+Task<Response> SignInHandler::begin_with_provider(const JSONRequest& request) {
+    return ask_provider([secret = text_member(request.object(), "secret"),
+                         now_us = parts_.host.wall_clock_us()](Provider& provider) {
         return JSONResponse(200, {{"url", provider.sign_in_url(secret, now_us)}});
     });
 }
 
 // A new account takes its name and e-mail address from the provider, but never an address that
 // already belongs to another account.
-void SignInHandler::use_provider(const json& object, const Responder& respond) {
+Task<Response> SignInHandler::use_provider(json object) {
     const Provider::Return returned{text_member(object, "code"), text_member(object, "state"),
                                     text_member(object, "secret"), text_member(object, "error")};
-    const auto sign_up = [this, respond, language = read_language(object),
-                          region = read_region(object)](Response identified) {
-        if (identified.status != 200) return respond(std::move(identified));
-        const json identity = parse_json(identified.body);
-        const std::string subject = identity.at("subject");
-        const std::string email = identity.at("email");
-        json person =
-            is_mail_address(email) ? with_address(email, language, region) : json::object();
-        try {
-            person["name"] = read_account_name(identity);
-        } catch (const HTTPError&) {  // no usable name, so the dashboard will ask for one
-        }
-        person["subjects"][subject] = true;
-        parts_.directory.sign_up(
-            subject_identity(subject), person, respond, [=](const Holder& holder) {
-                if (holder.account != house_account)
-                    return respond(proved(holder.account, holder.revocations, "provider"));
-                respond(JSONResponse(200, {{"account", nullptr}, {"subject", subject}}));
-            });
-    };
-    ask_provider(Responder(lifetime_.guard(sign_up)),
-                 [returned, now_us = parts_.host.wall_clock_us()](Provider& provider) {
-                     const ProviderIdentity identity = provider.identify(returned, now_us);
-                     return JSONResponse(200, {{"subject", identity.subject},
-                                               {"name", identity.name},
-                                               {"email", identity.email}});
-                 });
+    const Task<Response> identified =
+        ask_provider([returned, now_us = parts_.host.wall_clock_us()](Provider& provider) {
+            const ProviderIdentity found = provider.identify(returned, now_us);
+            return JSONResponse(
+                200, {{"subject", found.subject}, {"name", found.name}, {"email", found.email}});
+        });
+    const json identity = object_of(co_await identified);
+    const std::string subject = identity.at("subject");
+    const std::string email = identity.at("email");
+    json person = json::object();
+    if (is_mail_address(email))
+        person = with_address(email, read_language(object), read_region(object));
+    try {
+        person["name"] = read_account_name(identity);
+    } catch (const HTTPError&) {  // no usable name, so the dashboard will ask for one
+    }
+    person["subjects"][subject] = true;
+    const Holder holder =
+        co_await parts_.directory.sign_up(subject_identity(subject), person, nullptr);
+    if (holder.account == house_account) {
+        co_return JSONResponse(200, {{"account", nullptr}, {"subject", subject}});
+    }
+    co_return proved(holder.account, holder.revocations, "provider");
 }
 
 }  // namespace gavel::accounts

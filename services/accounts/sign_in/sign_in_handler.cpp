@@ -9,6 +9,7 @@
 #include "common/web/trusted_client.h"
 #include "services/accounts/mails/recipient.h"
 #include "services/accounts/records/route_needs.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/person.h"
@@ -49,6 +50,7 @@ SignInHandler::SignInHandler(Parts parts)
                                                    return call_trusted_server(request, stopped);
                                                });
     }
+    request_tasks().answer_unreadable_json_with(unreadable_answer);
     route("POST", "/sign_in", needing(Need::issuer_of_proof), &SignInHandler::prove);
     route("POST", "/sign_in/mail", needing(Need::mail_server), &SignInHandler::mail_link);
     route("POST", "/sign_in/provider", needing(Need::provider),
@@ -57,6 +59,11 @@ SignInHandler::SignInHandler(Parts parts)
     route("PATCH", "/sign_in/<account>", needing(Need::people), &SignInHandler::change_account);
     route("PUT", "/sign_in/<account>/email", needing(Need::people), &SignInHandler::give_address);
     route("POST", "/unsubscribe/<key>", needing(Need::people), &SignInHandler::unsubscribe);
+}
+
+SignInHandler::~SignInHandler() {
+    request_tasks().clear();
+    stop_.request_stop();
 }
 
 json SignInHandler::ways() const {
@@ -73,15 +80,15 @@ json SignInHandler::ways() const {
     return answer;
 }
 
-void SignInHandler::prove(const JSONRequest& request, const Responder& respond) {
+Task<Response> SignInHandler::prove(const JSONRequest& request) {
     const json& object = request.object();
     if (const auto passkey = object.find("passkey"); passkey != object.end()) {
         if (!passkey->is_object()) throw invalid_field("passkey", "passkey must be an object");
-        return use_passkey(*passkey, respond);
+        return use_passkey(*passkey);
     }
-    if (object.contains("challenge")) return use_code(object, respond);
-    if (object.contains("code")) return use_provider(object, respond);
-    use_link(object, respond);
+    if (object.contains("challenge")) return use_code(object);
+    if (object.contains("code")) return use_provider(object);
+    return use_link(object);
 }
 
 json SignInHandler::with_address(const std::string& email, const std::string& language,
@@ -93,96 +100,97 @@ json SignInHandler::with_address(const std::string& email, const std::string& la
 }
 
 // Only while the people are in the file of release 0.2, which cannot create accounts.
-void SignInHandler::add_identity(const JSONRequest& request, const Responder& respond) {
+Task<Response> SignInHandler::add_identity(JSONRequest request) {
     const std::string email = text_member(request.object(), "email");
     const std::string subject = text_member(request.object(), "subject");
     json patch = email.empty() ? json::object() : with_address(email, "", "");
     if (!subject.empty()) patch["subjects"][subject] = true;
-    parts_.directory.change(account_of(request), {{"patch", patch}}, respond,
-                            [respond](const Holder&) { respond(no_content()); });
+    co_await parts_.directory.patch(account_of(request), patch);
+    co_return no_content();
 }
 
 // From the desk. The gateway adds `by_operator=1` if the caller may correct an address. That is not
 // in the body, because a gateway of an earlier release passes on the client's body.
-void SignInHandler::give_address(const JSONRequest& request, const Responder& respond) {
+Task<Response> SignInHandler::give_address(JSONRequest request) {
     const json& object = request.object();
     const AccountNumber number = account_of(request);
     const std::string email = read_email(object);
-    const json replaces = object.value("replaces", json());
-    if (!replaces.is_null() && !replaces.is_string()) {
-        throw invalid_field("replaces", "replaces must be the present address, or null for none");
+    if (const auto replaces = Fields(object).find("replaces");
+        replaces && !replaces->value.is_string()) {
+        throw replaces->refusal("replaces must be the present address, or null for none");
     }
     const std::string expected =
         object.contains("replaces") ? email_identity(text_member(object, "replaces")) : "";
-    const bool may_correct = request.query("by_operator") == "1";
-    const auto give = [=, this](const Holder& holder) {
-        const std::string known = email_of(holder.person, std::to_string(number));
-        if (email_identity(known) == email_identity(email)) return respond(no_content());
-        if (!expected.empty() && expected != email_identity(known)) {
-            throw HTTPError({409, "has_address"}, other_email_message);
+    const Holder holder = co_await parts_.directory.read_recipient(number);
+    const std::string known = email_of(holder.person, std::to_string(number));
+    if (email_identity(known) == email_identity(email)) co_return no_content();
+    if (!expected.empty() && expected != email_identity(known)) {
+        throw HTTPError({409, "has_address"}, other_email_message);
+    }
+    if (!known.empty()) {
+        if (request.query("by_operator") == "1") {
+            co_return co_await correct_address(number, known, email);
         }
-        if (!known.empty() && may_correct) return correct_address(number, known, email, respond);
-        if (!known.empty()) {
-            throw HTTPError({409, "has_address"},
-                            "this account has an address: its holder can change it, and an "
-                            "operator can correct one that the desk has entered");
-        }
-        json patch = with_address(email, "", "");
-        patch["desk_emails"][email_identity(email)] = true;
-        parts_.directory.change(number, {{"patch", patch}, {"if_record", holder.record}}, respond,
-                                [respond](const Holder&) { respond(no_content()); });
-    };
-    parts_.directory.read_recipient(number, respond, give);
+        throw HTTPError({409, "has_address"},
+                        "this account has an address: its holder can change it, and an "
+                        "operator can correct one that the desk has entered");
+    }
+    json patch = with_address(email, "", "");
+    patch["desk_emails"][email_identity(email)] = true;
+    const json change{{"patch", patch}, {"if_record", holder.record}};
+    co_await parts_.directory.change(number, change);
+    co_return no_content();
 }
 
 // The former address is not informed, since it is a stranger's.
-void SignInHandler::correct_address(AccountNumber account, const std::string& wrong,
-                                    const std::string& right, const Responder& respond) {
-    // The account exists, so 404 comes from a leader of an earlier release, which lacks the route.
-    const Responder answer([respond](Response response) {
-        if (response.status != 404) return respond(std::move(response));
-        respond(JSONResponse::unavailable("not all nodes are upgraded yet, try again"));
-    });
+Task<Response> SignInHandler::correct_address(AccountNumber account, std::string wrong,
+                                              std::string right) {
     const json correction{
         {"wrong", wrong}, {"right", right}, {"key", with_address(right, "", "").at("key")}};
-    parts_.directory.ask("PUT", "/people/" + std::to_string(account) + "/email", correction, answer,
-                         [answer](const json&) { answer(no_content()); });
+    try {
+        co_await parts_.directory.ask("PUT", "/people/" + std::to_string(account) + "/email",
+                                      correction);
+    } catch (const HTTPError& error) {
+        if (error.status() != 404) throw;
+        // The account exists, so 404 comes from a leader of an earlier release, which lacks the
+        // route.
+        co_return JSONResponse::unavailable("not all nodes are upgraded yet, try again");
+    }
+    co_return no_content();
 }
 
-void SignInHandler::unsubscribe(const JSONRequest& request, const Responder& respond) {
-    const auto stop_messages = [this, respond](const Holder& holder) {
-        if (holder.account == house_account)
-            throw HTTPError(404, "there is no such address any more");
-        parts_.directory.change(holder.account, {{"patch", {{"quiet", true}}}}, respond,
-                                [respond](const Holder&) { respond(no_content()); });
-    };
-    parts_.directory.find(unsubscribe_identity(request.path_parameter("key")), respond,
-                          stop_messages);
+Task<Response> SignInHandler::unsubscribe(JSONRequest request) {
+    const std::string identity = unsubscribe_identity(request.path_parameter("key"));
+    const Holder holder = co_await parts_.directory.find(identity);
+    if (holder.account == house_account) throw HTTPError(404, "there is no such address any more");
+    const json patch{{"quiet", true}};
+    co_await parts_.directory.patch(holder.account, patch);
+    co_return no_content();
 }
 
-void SignInHandler::use_passkey(const json& object, const Responder& respond) {
+Task<Response> SignInHandler::use_passkey(json object) {
     const auto response = read_passkey("passkey", text_member(object, "id"), object);
     const std::int64_t challenge_us =
         passkeys_.check(response, PasskeyChecks::sign_in, parts_.host.wall_clock_us());
-    const auto check = [this, response, challenge_us, respond](const Holder& holder) {
-        if (holder.account == house_account) throw wrong_passkey();
-        const json& passkey = holder.person.at("passkeys").at(response.id);
-        if (!is_signed_by(response, from_hex(text_member(passkey, "key")).value_or("")) ||
-            passkey.at("challenge_us") >= challenge_us) {
-            throw wrong_passkey();
-        }
-        json change{{"if_record", holder.record}};
-        change["patch"]["passkeys"][response.id]["challenge_us"] = challenge_us;
-        const Responder answer = refusing_with(wrong_passkey(), respond);
-        parts_.directory.change(holder.account, change, answer, [answer, holder](const Holder&) {
-            answer(proved(holder.account, holder.revocations, "passkey"));
-        });
-    };
-    parts_.directory.find(passkey_identity(response.id), respond, check);
+    const Holder holder = co_await parts_.directory.find(passkey_identity(response.id));
+    if (holder.account == house_account) throw wrong_passkey();
+    const json& passkey = holder.person.at("passkeys").at(response.id);
+    if (!is_signed_by(response, from_hex(text_member(passkey, "key")).value_or("")) ||
+        passkey.at("challenge_us") >= challenge_us) {
+        throw wrong_passkey();
+    }
+    json change{{"if_record", holder.record}};
+    change["patch"]["passkeys"][response.id]["challenge_us"] = challenge_us;
+    try {
+        co_await parts_.directory.change(holder.account, change);
+    } catch (const HTTPError& error) {
+        if (contradicts_records(error)) throw wrong_passkey();
+        throw;
+    }
+    co_return proved(holder.account, holder.revocations, "passkey");
 }
 
-void SignInHandler::change_account(const JSONRequest& request, const Responder& respond) {
-    const json& object = request.object();
+json SignInHandler::read_patch(const json& object) const {
     const json passkeys = object.value("passkeys", json::object());
     if (!passkeys.is_object() || passkeys.size() > limits::max_passkeys) {
         throw invalid_field("passkeys", "passkeys must be an object with an id for each passkey");
@@ -198,12 +206,11 @@ void SignInHandler::change_account(const JSONRequest& request, const Responder& 
                   {"created_us", challenge_us},
                   {"challenge_us", challenge_us}};
     }
-    const bool deletes_email = object.contains("email") && object["email"].is_null();
-    if (deletes_email) patch.update({{"email", nullptr}, {"key", nullptr}, {"quiet", nullptr}});
-    if (const json messages = object.value("messages", json()); !messages.is_null()) {
-        if (!messages.is_boolean())
-            throw invalid_field("messages", "messages must be true or false");
-        patch["quiet"] = messages == true ? json() : json(true);
+    if (object.contains("email") && object["email"].is_null()) {
+        patch.update({{"email", nullptr}, {"key", nullptr}, {"quiet", nullptr}});
+    }
+    if (const auto messages = Fields(object).find("messages")) {
+        patch["quiet"] = messages->flag() ? json() : json(true);
     }
     if (object.contains("language")) {
         if (read_language(object).empty())
@@ -211,24 +218,25 @@ void SignInHandler::change_account(const JSONRequest& request, const Responder& 
                                 "language must be an installed language, like en or de");
         patch["language"] = read_language(object);
     }
-    const auto change = [this, patch, deletes_email, respond](const Holder& before) mutable {
-        // The first answer may be lost, and the passkey used since.
-        const json present = before.person.value("passkeys", json::object());
-        for (const auto& known : present.items()) {
-            const auto again = json::json_pointer("/passkeys") / known.key();
-            if (patch.contains(again) && !patch[again].is_null())
-                patch["passkeys"].erase(known.key());
-        }
-        json wanted{{"patch", patch}};
-        // Removing the address raises the count, so with a condition it could not be repeated.
-        if (!deletes_email) wanted["if_revocations"] = before.revocations;
-        parts_.directory.change(before.account, wanted, respond,
-                                [this, before, deletes_email, respond](const Holder&) {
-                                    if (deletes_email) inform_former_address(before);
-                                    respond(no_content());
-                                });
-    };
-    parts_.directory.read_for(request.caller(), account_of(request), respond, change);
+    return patch;
+}
+
+Task<Response> SignInHandler::change_account(JSONRequest request) {
+    json patch = read_patch(request.object());
+    const bool deletes_email = patch.contains("email");
+    const Holder before = co_await parts_.directory.read_for(request.caller(), account_of(request));
+    // The first answer may be lost, and the passkey used since.
+    const json present = before.person.value("passkeys", json::object());
+    for (const auto& known : present.items()) {
+        const auto again = json::json_pointer("/passkeys") / known.key();
+        if (patch.contains(again) && !patch[again].is_null()) patch["passkeys"].erase(known.key());
+    }
+    json change{{"patch", patch}};
+    // Removing the address raises the count, so with a condition it could not be repeated.
+    if (!deletes_email) change["if_revocations"] = before.revocations;
+    co_await parts_.directory.change(before.account, change);
+    if (deletes_email) tasks_.add(inform_former_address(before));
+    co_return no_content();
 }
 
 }  // namespace gavel::accounts

@@ -10,6 +10,7 @@
 
 #include "common/host/host.h"
 #include "common/http/json_request_handler.h"
+#include "common/runtime/task.h"
 #include "services/accounts/records/accounts_store.h"
 #include "services/accounts/records/directory.h"
 #include "services/accounts/records/mailed_link.h"
@@ -38,7 +39,7 @@ class SignInHandler : public JSONRequestHandler {
     };
 
     explicit SignInHandler(Parts parts);
-    ~SignInHandler() override { stop_.request_stop(); }
+    ~SignInHandler() override;
 
     // The members `sign_in`, `challenge` and `provider`.
     nlohmann::json ways() const;
@@ -49,62 +50,55 @@ class SignInHandler : public JSONRequestHandler {
     struct LinkUse {
         std::string link;
         std::string cookie;
-        Responder respond;
         bool is_by_code = false;  // the person has entered the code of the link's mail
     };
-    // A request for a mailed link.
-    struct LinkRequest {
-        MailedLink link;
-        Caller caller;
-        std::string mailbox;           // a keyed hash of the address
-        std::uint64_t auction_id = 0;  // the lot to which the link leads; 0: none
-        std::string page = {};         // the page to which it leads, like "#/mine"; "": none
-        bool with_code = false;
-    };
 
-    void prove(const JSONRequest& request, const Responder& respond);
-    void add_identity(const JSONRequest& request, const Responder& respond);
-    void change_account(const JSONRequest& request, const Responder& respond);
-    void give_address(const JSONRequest& request, const Responder& respond);
-    void correct_address(AccountNumber account, const std::string& wrong, const std::string& right,
-                         const Responder& respond);
-    void unsubscribe(const JSONRequest& request, const Responder& respond);
-    void use_passkey(const nlohmann::json& object, const Responder& respond);
+    Task<Response> prove(const JSONRequest& request);
+    Task<Response> add_identity(JSONRequest request);
+    Task<Response> change_account(JSONRequest request);
+    // The patch of a person for the body of `PATCH /sign_in/<account>`. Throws HTTPError.
+    nlohmann::json read_patch(const nlohmann::json& object) const;
+    Task<Response> give_address(JSONRequest request);
+    Task<Response> correct_address(AccountNumber account, std::string wrong, std::string right);
+    Task<Response> unsubscribe(JSONRequest request);
+    Task<Response> use_passkey(nlohmann::json object);
     // The members of a person with this address.
     nlohmann::json with_address(const std::string& email, const std::string& language,
                                 const std::string& region) const;
 
     // In sign_in_by_mail.cpp.
-    void mail_link(const JSONRequest& request, const Responder& respond);
-    void choose_link(LinkRequest wanted, const Responder& respond);
-    void send_link(const LinkRequest& wanted, const Responder& respond);
-    // Passes the code for the link's mail to `then`, or "" if it gets none, and answers with 202.
-    void make_code(const LinkRequest& wanted, const std::string& secret, const Responder& respond,
-                   const std::function<void(const std::string&)>& then);
-    void use_code(const nlohmann::json& object, const Responder& respond);
-    void use_link(const nlohmann::json& object, const Responder& respond);
-    void follow(const MailedLink& link, const LinkUse& use);
-    void change_address(const MailedLink& link, const Holder& holder, const LinkUse& use);
-    void note_use(const MailedLink& link, const Holder& holder, std::uint32_t revocations,
-                  const LinkUse& use);
-    void inform_former_address(const Holder& before);
+    Task<Response> mail_link(JSONRequest request);
+    // Counts a request for a link. False if the mailbox has used up its quota; throws HTTPError for
+    // the other limits. `mailbox` is a keyed hash of the address.
+    Task<bool> take_quota(std::string mailbox, std::string client, std::int64_t now_us);
+    // Sets the use and the account of a link, whose `account` is the one that asks for it.
+    Task<MailedLink> choose_use(MailedLink link, Caller caller);
+    Task<std::string> make_secret(MailedLink link);
+    // Has the leader make a code for the link with this secret: {code, challenge}, or {}.
+    Task<nlohmann::json> make_code(std::string mailbox, AccountNumber account, std::string secret);
+    Task<> inform_former_address(Holder before);
+    Task<Response> use_link(nlohmann::json object);
+    Task<Response> use_code(nlohmann::json object);
+    Task<Response> follow(MailedLink link, LinkUse use);
+    Task<Holder> change_address(MailedLink link, Holder holder);
+    Task<Response> note_use(MailedLink link, Holder holder, std::uint32_t revocations, LinkUse use);
 
     // In sign_in_by_provider.cpp.
-    void begin_with_provider(const JSONRequest& request, const Responder& respond);
-    void use_provider(const nlohmann::json& object, const Responder& respond);
-    // Runs `work` on a thread that calls the provider, and answers with its response.
-    void ask_provider(const Responder& respond, std::function<Response(Provider&)> work);
+    Task<Response> begin_with_provider(const JSONRequest& request);
+    Task<Response> use_provider(nlohmann::json object);
+    // Runs `work` on a thread that calls the provider. The task has its response, or its error.
+    Task<Response> ask_provider(std::function<Response(Provider&)> work);
 
     const Parts parts_;
     const PasskeyChecks passkeys_;
     std::unique_ptr<Provider> provider_;  // null: there is none
     std::stop_source stop_;
-    Lifetime lifetime_;
     struct ProviderThread {
         std::unique_ptr<Executor> executor;
         std::shared_ptr<bool> calls = std::make_shared<bool>();  // each call has a copy
     };
-    std::vector<ProviderThread> provider_threads_;  // last: joined before the rest is destroyed
+    std::vector<ProviderThread> provider_threads_;  // joined before the provider is destroyed
+    Tasks tasks_;
 };
 
 // Tells the gateway whose account it is, and how the person has proved that: "mail", "code",
