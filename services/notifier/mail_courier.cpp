@@ -9,6 +9,7 @@
 #include "services/contract/account.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
+#include "services/contract/store_tasks.h"
 #include "services/notifier/write_until_stored.h"
 
 namespace gavel::notifier {
@@ -42,7 +43,7 @@ MailAttempt attempt_of(const ServiceResult& result, const nlohmann::json& answer
 
 MailCourier::~MailCourier() {
     parts_.host.loop().cancel(timer_);
-    if (!attempted_.empty()) record_attempts();
+    if (!attempted_.empty()) tasks_.add(record_attempts());
 }
 
 void MailCourier::wake_at(std::int64_t due_us) {
@@ -64,29 +65,30 @@ void MailCourier::wake() {
     // After the server has failed, send only one mail at a time until it works again.
     const std::size_t most = trouble_.empty() ? allowed_calls_ : 1;
     if (is_looking_ || busy_.size() >= most) return;
-    const std::size_t count = most - busy_.size();
-    const auto send_all = [this, count](const std::optional<StorageError>& error,
-                                        const MailOutbox::Due& due) {
-        is_looking_ = false;
-        if (!due.mails.empty() && due.mails.size() < count) {
-            const std::int64_t next_us = parts_.host.loop().now_us() + limits::mail_round_us;
-            paused_until_us_ = std::max(paused_until_us_, next_us);
-        }
-        open_calls_ += due.mails.size();
-        for (const PendingMail& mail : due.mails) send(as_begun(mail));
-        if (looks_again_) return wake();
-        if (!due.next_us && !error) return;
-        // The wait is capped, because the wall clock may be set back in the meantime.
-        const std::int64_t wait_us =
-            error ? courier_pause_us : *due.next_us - parts_.host.wall_clock_us();
-        wake_at(parts_.host.loop().now_us() +
-                std::clamp<std::int64_t>(wait_us, 1'000, courier_pause_us));
-    };
-    is_looking_ =
-        parts_.disk.run([unix_us = parts_.host.wall_clock_us(), busy = busy_,
-                         count](MailOutbox& outbox) { return outbox.due(unix_us, busy, count); },
-                        send_all);
-    if (!is_looking_) wake_at(now_us + courier_pause_us);
+    tasks_.add(send_due(most - busy_.size()));
+}
+
+Task<> MailCourier::send_due(std::size_t count) {
+    const auto lookup =
+        run_on(parts_.disk, [unix_us = parts_.host.wall_clock_us(), busy = busy_, count](
+                                MailOutbox& outbox) { return outbox.due(unix_us, busy, count); });
+    is_looking_ = true;
+    const auto found = co_await lookup;
+    is_looking_ = false;
+    const MailOutbox::Due& due = found.value;
+    if (!due.mails.empty() && due.mails.size() < count) {
+        const std::int64_t next_us = parts_.host.loop().now_us() + limits::mail_round_us;
+        paused_until_us_ = std::max(paused_until_us_, next_us);
+    }
+    open_calls_ += due.mails.size();
+    for (const PendingMail& mail : due.mails) tasks_.add(send(as_begun(mail)));
+    if (looks_again_) co_return wake();
+    if (found.ok() && !due.next_us) co_return;
+    // The wait is capped, because the wall clock may be set back in the meantime.
+    const std::int64_t wait_us =
+        due.next_us ? *due.next_us - parts_.host.wall_clock_us() : courier_pause_us;
+    wake_at(parts_.host.loop().now_us() +
+            std::clamp<std::int64_t>(wait_us, 1'000, courier_pause_us));
 }
 
 // If a slow server may still accept an earlier attempt, returns the mail exactly as it was sent
@@ -97,7 +99,7 @@ const PendingMail& MailCourier::as_begun(const PendingMail& mail) const {
     return begun == under_way_.end() ? mail : begun->second;
 }
 
-void MailCourier::send(const PendingMail& mail) {
+Task<> MailCourier::send(PendingMail mail) {
     busy_.insert(mail.recipient);
     nlohmann::json body{{"id", mail.id},
                         {"account", parse_account_name(mail.recipient).value_or(house_account)},
@@ -111,9 +113,7 @@ void MailCourier::send(const PendingMail& mail) {
     }
     ServiceRequest request = by_house("POST", parts_.path, json_text(body));
     request.timeout_ms = limits::mail_call_timeout_ms;
-    parts_.accounts->send(
-        std::move(request),
-        lifetime_.guard([this, mail](const ServiceResult& result) { note(mail, result); }));
+    note(mail, co_await parts_.accounts->call(std::move(request)));
 }
 
 void MailCourier::note(const PendingMail& mail, const ServiceResult& result) {
@@ -140,28 +140,26 @@ void MailCourier::note(const PendingMail& mail, const ServiceResult& result) {
         paused_until_us_ = parts_.host.loop().now_us() + answer.value("pause_us", courier_pause_us);
     }
     attempted_.push_back({mail, attempt, parts_.host.wall_clock_us()});
-    if (--open_calls_ == 0) return record_attempts();
+    if (--open_calls_ == 0) return tasks_.add(record_attempts());
     if (attempted_.size() > 1) return;
     record_timer_ = parts_.host.loop().call_after_ms(limits::mail_record_delay_ms,
-                                                     [this] { record_attempts(); });
+                                                     [this] { tasks_.add(record_attempts()); });
 }
 
-void MailCourier::record_attempts() {
+Task<> MailCourier::record_attempts() {
     parts_.host.loop().cancel(record_timer_);
     const auto attempted =
         std::make_shared<const std::vector<AttemptedMail>>(std::exchange(attempted_, {}));
     allowed_calls_ = std::clamp(2 * attempted->size(), parts_.usual_calls, parts_.max_calls);
-    write_until_stored(
-        parts_.host.loop(), parts_.disk, lifetime_,
-        [attempted](MailOutbox& outbox) {
-            outbox.record(*attempted);
-            return true;
-        },
-        [this, attempted](bool) {
-            for (const AttemptedMail& one : *attempted) busy_.erase(one.mail.recipient);
-            parts_.on_progress();
-            wake();
-        });
+    const auto stored = write_until_stored<bool>(&parts_.host.loop(), &parts_.disk,
+                                                 [attempted](MailOutbox& outbox) {
+                                                     outbox.record(*attempted);
+                                                     return true;
+                                                 });
+    co_await stored;
+    for (const AttemptedMail& one : *attempted) busy_.erase(one.mail.recipient);
+    parts_.on_progress();
+    wake();
 }
 
 void MailCourier::append_to(MetricsPage& page) {

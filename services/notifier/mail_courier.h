@@ -11,7 +11,7 @@
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
 #include "common/metrics/metrics_page.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/contract/limits.h"
 #include "services/notifier/mail_outbox.h"
 
@@ -52,10 +52,12 @@ class MailCourier {
 
   private:
     void wake_at(std::int64_t due_us);
+    // Sends at most `count` mails, and sets the time of the next look.
+    Task<> send_due(std::size_t count);
     const PendingMail& as_begun(const PendingMail& mail) const;
-    void send(const PendingMail& mail);
+    Task<> send(PendingMail mail);
     void note(const PendingMail& mail, const ServiceResult& result);
-    void record_attempts();
+    Task<> record_attempts();
 
     const Parts parts_;
     std::set<std::string> busy_;  // recipients whose mail is being sent or recorded
@@ -71,7 +73,7 @@ class MailCourier {
     MailOutbox::Counts counts_;
     TimerId timer_;
     TimerId record_timer_;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::notifier

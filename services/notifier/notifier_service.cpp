@@ -8,6 +8,7 @@
 #include "common/base/json.h"
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 
@@ -46,12 +47,12 @@ std::int64_t webhook_id_of(const JSONRequest& request) {
 
 // A member that is a number of seconds in [0, max].
 double read_seconds(const nlohmann::json& object, const char* name, double otherwise, double max) {
-    const auto found = object.find(name);
-    if (found == object.end() || found->is_null()) return otherwise;
-    const double seconds = found->is_number() ? found->get<double>() : -1;
+    const auto field = Fields(object).find(name);
+    if (!field) return otherwise;
+    const double seconds = field->value.is_number() ? field->value.get<double>() : -1;
     if (seconds >= 0 && seconds <= max) return seconds;
-    throw invalid_field(name, std::string(name) + " must be a number of seconds, at most " +
-                                  std::to_string(static_cast<std::int64_t>(max)));
+    throw field->refusal(field->name + " must be a number of seconds, at most " +
+                         std::to_string(static_cast<std::int64_t>(max)));
 }
 
 WebhookStore::Query read_delivery_query(const JSONRequest& request) {
@@ -135,7 +136,7 @@ NotifierService::NotifierService(Host& host, ServiceClient& auctions,
     route("PATCH", "/outbox", internal(AnsweredBy::leader), &NotifierService::change_outbox);
     route("POST", "/outbox/retry", internal(AnsweredBy::leader),
           &NotifierService::send_mails_again);
-    // Most routes read the view in a callback, where it is too late to refuse the request.
+    // Most routes read the view in their last step, when it is too late to refuse the request.
     router().decorate_all(
         [](const JSONRequest& request, const Responder& respond, const Router::Route& next) {
             request.query_number("min_index", max_position);
@@ -146,6 +147,11 @@ NotifierService::NotifierService(Host& host, ServiceClient& auctions,
         wake_senders();
         check_numbering(page);
     });
+}
+
+NotifierService::~NotifierService() {
+    request_tasks().clear();
+    stopping_.request_stop();
 }
 
 void NotifierService::start() {
@@ -162,12 +168,20 @@ void NotifierService::wake_senders() {
 }
 
 // With receivers or private messages, machines store different notices, so counting them must end.
-// After a failure the next page causes another attempt.
 void NotifierService::check_numbering(const FeedPage& page) {
     const bool may_differ = registry_.has_receivers() || page.messages_index > 0;
     if (!may_differ || !page.generations.empty() || !options_.may_call_webhooks()) return;
-    if (std::exchange(is_changing_numbering_, true)) return;
-    registry_.begin_timed_numbers([this](const auto&) { is_changing_numbering_ = false; });
+    if (!is_changing_numbering_) tasks_.add(change_numbering());
+}
+
+Task<> NotifierService::change_numbering() {
+    is_changing_numbering_ = true;
+    try {
+        co_await registry_.begin_timed_numbers();
+    } catch (const HTTPError&) {
+        // The next page causes another attempt.
+    }
+    is_changing_numbering_ = false;
 }
 
 // True once this machine has read from the log which notices are delivered. Starts that read when
@@ -176,13 +190,16 @@ bool NotifierService::has_taken_over(TakeOver& state, bool is_its_turn) {
     if (!is_its_turn) {
         state = TakeOver::none;
     } else if (state == TakeOver::none) {
-        state = TakeOver::under_way;
-        registry_.refresh([this, &state](const std::optional<Response>& refusal) {
-            state = refusal ? TakeOver::none : TakeOver::done;
-            if (!refusal) wake_senders();
-        });
+        tasks_.add(take_over(&state));
     }
     return state == TakeOver::done;
+}
+
+Task<> NotifierService::take_over(TakeOver* state) {
+    *state = TakeOver::under_way;
+    const bool has_read = co_await registry_.try_refresh();
+    *state = has_read ? TakeOver::done : TakeOver::none;
+    if (has_read) wake_senders();
 }
 
 bool NotifierService::may_call_webhooks() {
@@ -219,13 +236,19 @@ void NotifierService::count_pending() {
     }));
 }
 
-void NotifierService::get_notifications(const JSONRequest& request, const Responder& respond) {
-    reads_.answer(request, respond, [&store = store_, query = read_query(request)] {
+Task<Response> NotifierService::answer_from_disk(const JSONRequest& request,
+                                                 std::function<Response()> work) {
+    return task_from<Response>(
+        [&](const auto& done) { reads_.answer(request, Responder(done), std::move(work)); });
+}
+
+Task<Response> NotifierService::get_notifications(const JSONRequest& request) {
+    return answer_from_disk(request, [&store = store_, query = read_query(request)] {
         return JSONResponse::rendered(200, store.read(query));
     });
 }
 
-void NotifierService::add_webhook(const JSONRequest& request, const Responder& respond) {
+Task<Response> NotifierService::add_webhook(JSONRequest request) {
     require_from_service(request);
     auto webhook = read_webhook(request.object(), options_.allow_private_webhooks);
     webhook.created_us = host_.wall_clock_us();
@@ -233,19 +256,14 @@ void NotifierService::add_webhook(const JSONRequest& request, const Responder& r
     const auto chosen = request.query_number("id", max_position);
     webhook.id = chosen ? static_cast<std::int64_t>(*chosen) : webhook.created_us / 1000;
     if (webhook.secret.empty()) webhook.secret = make_webhook_secret(host_);
-    const auto answer = [this, request, respond, id = webhook.id](auto refusal) {
-        if (refusal) return respond(std::move(*refusal));
-        answer_with(id, 201, true, request, respond);
-    };
-    registry_.begin_timed_numbers([this, webhook, answer](std::optional<Response> refusal) {
-        if (refusal) return answer(std::move(refusal));
-        registry_.add(webhook, answer);
-    });
+    co_await registry_.begin_timed_numbers();
+    co_await registry_.add(webhook);
+    co_return co_await show_webhook(request, webhook.id, 201, true);
 }
 
-void NotifierService::answer_with(std::int64_t id, int status, bool with_secret,
-                                  const JSONRequest& request, const Responder& respond) {
-    reads_.answer(request, respond, [&store = store_, id, status, with_secret]() -> Response {
+Task<Response> NotifierService::show_webhook(const JSONRequest& request, std::int64_t id,
+                                             int status, bool with_secret) {
+    return answer_from_disk(request, [&store = store_, id, status, with_secret]() -> Response {
         const auto webhook = store.webhooks().find(id);
         if (!webhook) throw HTTPError(404, no_webhook);
         Response shown = one_webhook(status, *webhook, with_secret);
@@ -254,49 +272,41 @@ void NotifierService::answer_with(std::int64_t id, int status, bool with_secret,
     });
 }
 
-void NotifierService::list_webhooks(const JSONRequest& request, const Responder& respond) {
+Task<Response> NotifierService::list_webhooks(JSONRequest request) {
     require_from_service(request);
-    registry_.refresh([this, request, respond](auto refusal) {
-        if (refusal) return respond(std::move(*refusal));
-        reads_.answer(request, respond, [&store = store_] {
-            nlohmann::ordered_json body{{"webhooks", nlohmann::ordered_json::array()}};
-            for (const auto& webhook : store.webhooks().list()) {
-                body["webhooks"].push_back(webhook_json(webhook, false));
-            }
-            return JSONResponse::rendered(200, json_text(body));
-        });
+    co_await registry_.refresh();
+    const Task<Response> listed = answer_from_disk(request, [&store = store_] {
+        nlohmann::ordered_json body{{"webhooks", nlohmann::ordered_json::array()}};
+        for (const auto& webhook : store.webhooks().list()) {
+            body["webhooks"].push_back(webhook_json(webhook, false));
+        }
+        return JSONResponse::rendered(200, json_text(body));
     });
+    co_return co_await listed;
 }
 
-void NotifierService::remove_webhook(const JSONRequest& request, const Responder& respond) {
-    require_from_service(request);
-    const auto id = webhook_id_of(request);  // before the callbacks, since it may throw
-    // The answer has the webhook's last state.
-    const auto remove = [this, respond, id](Response found) {
-        if (found.status != 200) return respond(std::move(found));
-        registry_.remove(
-            id, [respond, found](auto refusal) { respond(refusal ? std::move(*refusal) : found); });
-    };
-    registry_.refresh([this, request, respond, id, remove](auto refusal) {
-        if (refusal) return respond(std::move(*refusal));
-        answer_with(id, 200, false, request, Responder(remove));
-    });
-}
-
-void NotifierService::change_webhook(const JSONRequest& request, const Responder& respond) {
+Task<Response> NotifierService::remove_webhook(JSONRequest request) {
     require_from_service(request);
     const auto id = webhook_id_of(request);
-    registry_.change(id, read_webhook_change(request.object(), options_.allow_private_webhooks),
-                     [this, request, respond, id](auto refusal) {
-                         if (refusal) return respond(std::move(*refusal));
-                         dispatcher_.wake();
-                         answer_with(id, 200, false, request, respond);
-                     });
+    co_await registry_.refresh();
+    // The answer has the webhook's last state.
+    Response found = co_await show_webhook(request, id, 200, false);
+    if (found.status == 200) co_await registry_.remove(id);
+    co_return found;
+}
+
+Task<Response> NotifierService::change_webhook(JSONRequest request) {
+    require_from_service(request);
+    const auto id = webhook_id_of(request);
+    co_await registry_.change(
+        id, read_webhook_change(request.object(), options_.allow_private_webhooks));
+    dispatcher_.wake();
+    co_return co_await show_webhook(request, id, 200, false);
 }
 
 // The replaced secret also signs messages for a while, so no message is refused while the receiver
 // changes its copy.
-void NotifierService::replace_secret(const JSONRequest& request, const Responder& respond) {
+Task<Response> NotifierService::replace_secret(JSONRequest request) {
     require_from_service(request);
     const auto id = webhook_id_of(request);
     const double overlap_s =
@@ -306,100 +316,92 @@ void NotifierService::replace_secret(const JSONRequest& request, const Responder
     if (secret.empty()) secret = make_webhook_secret(host_);
     const std::int64_t now_us = host_.wall_clock_us();
     const std::int64_t until_us = now_us + static_cast<std::int64_t>(overlap_s * 1e6);
-    const auto replace = [secret, now_us, until_us](Webhook& webhook) {
+    const WebhookChange replace = [secret, now_us, until_us](Webhook& webhook) {
         if (webhook.secret == secret) return;
         auto& old = webhook.old_secrets;
         old.push_back({std::exchange(webhook.secret, secret), until_us});
         std::erase_if(old, [now_us](const auto& one) { return one.until_us <= now_us; });
         if (old.size() > limits::max_old_secrets) old.erase(old.begin());
     };
-    registry_.change(id, replace, [this, request, respond, id](auto refusal) {
-        if (refusal) return respond(std::move(*refusal));
-        answer_with(id, 200, true, request, respond);
-    });
+    co_await registry_.change(id, replace);
+    co_return co_await show_webhook(request, id, 200, true);
 }
 
-void NotifierService::test_webhook(const JSONRequest& request, const Responder& respond) {
+Task<Response> NotifierService::test_webhook(JSONRequest request) {
     require_from_service(request);
-    const auto id = webhook_id_of(request);  // before the Responder, since it may throw
-    const auto found = std::make_shared<std::optional<Webhook>>();
-    const auto test = [this, respond, found](Response read) {
-        if (read.status != 200) return respond(std::move(read));
-        const bool begun = dispatcher_.test(**found, [respond](const WebResponse& answer) {
-            respond(JSONResponse(
-                200, {{"delivered", answer.is_success()}, {"result", answer_text(answer)}}));
+    const auto id = webhook_id_of(request);
+    const auto found = std::make_shared<Webhook>();  // shared with the disk's thread
+    const Task<Response> lookup = answer_from_disk(request, [&store = store_, id, found] {
+        auto webhook = store.webhooks().find(id);
+        if (!webhook) throw HTTPError(404, no_webhook);
+        *found = std::move(*webhook);
+        return no_content();
+    });
+    Response read = co_await lookup;
+    if (read.status != 204) co_return read;
+    const auto answer = co_await dispatcher_.test(*found);
+    if (!answer) co_return JSONResponse::unavailable("too many webhooks are being called");
+    co_return JSONResponse(200,
+                           {{"delivered", answer->is_success()}, {"result", answer_text(*answer)}});
+}
+
+Task<Response> NotifierService::list_deliveries(const JSONRequest& request) {
+    require_from_service(request);
+    return answer_from_disk(
+        request, [&store = store_, query = read_delivery_query(request)]() -> Response {
+            if (!store.webhooks().find(query.webhook)) throw HTTPError(404, no_webhook);
+            return JSONResponse::rendered(200, store.webhooks().deliveries(query));
         });
-        if (!begun) respond(JSONResponse::unavailable("too many webhooks are being called"));
-    };
-    reads_.answer(request, Responder(test), [&store = store_, id, found]() -> Response {
-        *found = store.webhooks().find(id);
-        if (!*found) throw HTTPError(404, no_webhook);
-        return JSONResponse::rendered(200, "");
-    });
 }
 
-void NotifierService::list_deliveries(const JSONRequest& request, const Responder& respond) {
-    require_from_service(request);
-    reads_.answer(request, respond,
-                  [&store = store_, query = read_delivery_query(request)]() -> Response {
-                      if (!store.webhooks().find(query.webhook)) throw HTTPError(404, no_webhook);
-                      return JSONResponse::rendered(200, store.webhooks().deliveries(query));
-                  });
-}
-
-void NotifierService::send_again(const JSONRequest& request, const Responder& respond) {
+Task<Response> NotifierService::send_again(const JSONRequest& request) {
     require_from_service(request);
     constexpr const char* no_delivery = "delivery not found";
-    queue_again(request, respond,
-                [id = webhook_id_of(request),
-                 notice = id_in(request, "delivery_id", no_delivery)](WebhookStore& webhooks) {
-                    const auto count = webhooks.send_again(id, notice);
-                    if (count == 0) throw HTTPError(404, no_delivery);
-                    return count;
-                });
+    return queue_again(
+        request, [id = webhook_id_of(request),
+                  notice = id_in(request, "delivery_id", no_delivery)](WebhookStore& webhooks) {
+            const auto count = webhooks.send_again(id, notice);
+            if (count == 0) throw HTTPError(404, no_delivery);
+            return count;
+        });
 }
 
-void NotifierService::send_again_since(const JSONRequest& request, const Responder& respond) {
+Task<Response> NotifierService::send_again_since(const JSONRequest& request) {
     require_from_service(request);
     const auto& object = request.object();
     const double since_s =
         read_seconds(object, "since", 0, static_cast<double>(limits::max_opens_at_us) / 1e6);
-    const auto all = object.find("all");
-    if (all != object.end() && !all->is_boolean())
-        throw invalid_field("all", "all must be true or false");
-    queue_again(request, respond,
-                [id = webhook_id_of(request), since_us = static_cast<std::int64_t>(since_s * 1e6),
-                 all = all != object.end() && all->get<bool>()](WebhookStore& webhooks) {
-                    return webhooks.send_again_since(id, since_us, all);
-                });
+    const bool all = object.contains("all") && Field{object["all"], "all"}.flag();
+    return queue_again(
+        request,
+        [id = webhook_id_of(request), since_us = static_cast<std::int64_t>(since_s * 1e6),
+         all](WebhookStore& webhooks) { return webhooks.send_again_since(id, since_us, all); });
 }
 
-void NotifierService::queue_again(const JSONRequest& request, const Responder& respond,
-                                  std::function<std::uint64_t(WebhookStore&)> queue) {
-    const auto id = webhook_id_of(request);  // before the Responder, since it may throw
-    const auto send = [this, respond](Response queued) {
-        if (queued.status == 200) {
-            dispatcher_.wake();
-            registry_.publish_changes_soon();
-        }
-        respond(std::move(queued));
-    };
-    reads_.answer(request, Responder(send),
-                  [&store = store_, id, queue = std::move(queue)]() -> Response {
-                      const auto webhook = store.webhooks().find(id);
-                      if (!webhook) throw HTTPError(404, no_webhook);
-                      if (!webhook->off_reason.empty()) {
-                          throw HTTPError(409, "the webhook is off; turn it on first");
-                      }
-                      return JSONResponse(200, {{"queued", queue(store.webhooks())}});
-                  });
+Task<Response> NotifierService::queue_again(JSONRequest request,
+                                            std::function<std::uint64_t(WebhookStore&)> queue) {
+    const Task<Response> queuing = answer_from_disk(
+        request, [&store = store_, id = webhook_id_of(request), queue = std::move(queue)] {
+            const auto webhook = store.webhooks().find(id);
+            if (!webhook) throw HTTPError(404, no_webhook);
+            if (!webhook->off_reason.empty()) {
+                throw HTTPError(409, "the webhook is off; turn it on first");
+            }
+            return JSONResponse(200, {{"queued", queue(store.webhooks())}});
+        });
+    Response queued = co_await queuing;
+    if (queued.status == 200) {
+        dispatcher_.wake();
+        registry_.publish_changes_soon();
+    }
+    co_return queued;
 }
 
 // ---- Mails -------------------------------------------------------------------------------------
 
-void NotifierService::describe_outbox(const JSONRequest& request, const Responder& respond) {
+Task<Response> NotifierService::describe_outbox(const JSONRequest& request) {
     require_from_service(request);
-    reads_.answer(request, respond, [&store = store_, trouble = courier_.trouble()] {
+    return answer_from_disk(request, [&store = store_, trouble = courier_.trouble()] {
         auto outbox = store.mails().describe();
         const bool has_trouble = !trouble.empty() && outbox["waiting"] != 0;
         outbox["trouble"] = has_trouble ? nlohmann::json(trouble) : nlohmann::json();
@@ -407,29 +409,30 @@ void NotifierService::describe_outbox(const JSONRequest& request, const Responde
     });
 }
 
-void NotifierService::change_outbox(const JSONRequest& request, const Responder& respond) {
+Task<Response> NotifierService::change_outbox(JSONRequest request) {
     require_from_service(request);
     const std::string status = text_member(request.object(), "status");
     if (status.empty()) throw invalid_field("status", "status must be on or off");
-    registry_.change(mail_transport, read_webhook_change({{"status", status}}, false),
-                     [this, request, respond](auto refusal) {
-                         if (!refusal) return describe_outbox(request, respond);
-                         if (refusal->status != 404) return respond(std::move(*refusal));
-                         respond(JSONResponse::error(404, "this server sends no e-mail"));
-                     });
+    const WebhookChange change = read_webhook_change({{"status", status}}, false);
+    try {
+        co_await registry_.change(mail_transport, change);
+    } catch (const HTTPError& error) {
+        if (error.status() == 404) throw HTTPError(404, "this server sends no e-mail");
+        throw;
+    }
+    co_return co_await describe_outbox(request);
 }
 
-void NotifierService::send_mails_again(const JSONRequest& request, const Responder& respond) {
+Task<Response> NotifierService::send_mails_again(JSONRequest request) {
     require_from_service(request);
-    const auto send = [this, respond](Response queued) {
-        courier_.resume();
-        registry_.publish_changes_soon();
-        respond(std::move(queued));
-    };
-    reads_.answer(request, Responder(send), [&store = store_] {
+    const Task<Response> queuing = answer_from_disk(request, [&store = store_] {
         if (!store.mails().since_index()) throw HTTPError(409, "mails are off; turn them on first");
         return JSONResponse(200, {{"queued", store.mails().send_again()}});
     });
+    Response queued = co_await queuing;
+    courier_.resume();
+    registry_.publish_changes_soon();
+    co_return queued;
 }
 
 }  // namespace gavel::notifier

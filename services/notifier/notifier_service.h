@@ -9,6 +9,7 @@
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
 #include "common/http/json_request_handler.h"
+#include "common/runtime/task.h"
 #include "common/storage/exclusive_database.h"
 #include "common/web/web_client.h"
 #include "services/contract/feed_follower.h"
@@ -44,40 +45,43 @@ class NotifierService : public JSONRequestHandler {
   public:
     // Opens the file. Throws a StorageError that says what to do when that fails.
     NotifierService(Host& host, ServiceClient& auctions, const NotifierOptions& options);
-    ~NotifierService() override { stopping_.request_stop(); }
+    ~NotifierService() override;
 
     // Starts to follow the auction service's feed and to send the notices that are queued.
     void start();
     void append_to(MetricsPage& page);
 
   private:
-    void get_notifications(const JSONRequest& request, const Responder& respond);
-    void add_webhook(const JSONRequest& request, const Responder& respond);
-    void list_webhooks(const JSONRequest& request, const Responder& respond);
-    void remove_webhook(const JSONRequest& request, const Responder& respond);
-    void change_webhook(const JSONRequest& request, const Responder& respond);
-    void replace_secret(const JSONRequest& request, const Responder& respond);
-    void test_webhook(const JSONRequest& request, const Responder& respond);
-    void list_deliveries(const JSONRequest& request, const Responder& respond);
-    void send_again(const JSONRequest& request, const Responder& respond);
-    void send_again_since(const JSONRequest& request, const Responder& respond);
-    void describe_outbox(const JSONRequest& request, const Responder& respond);
-    void change_outbox(const JSONRequest& request, const Responder& respond);
-    void send_mails_again(const JSONRequest& request, const Responder& respond);
+    Task<Response> get_notifications(const JSONRequest& request);
+    Task<Response> add_webhook(JSONRequest request);
+    Task<Response> list_webhooks(JSONRequest request);
+    Task<Response> remove_webhook(JSONRequest request);
+    Task<Response> change_webhook(JSONRequest request);
+    Task<Response> replace_secret(JSONRequest request);
+    Task<Response> test_webhook(JSONRequest request);
+    Task<Response> list_deliveries(const JSONRequest& request);
+    Task<Response> send_again(const JSONRequest& request);
+    Task<Response> send_again_since(const JSONRequest& request);
+    Task<Response> describe_outbox(const JSONRequest& request);
+    Task<Response> change_outbox(JSONRequest request);
+    Task<Response> send_mails_again(JSONRequest request);
 
-    // Answers with the webhook.
-    void answer_with(std::int64_t id, int status, bool with_secret, const JSONRequest& request,
-                     const Responder& respond);
+    // ViewReads::answer() as a task. A failure is an error response, not an exception.
+    Task<Response> answer_from_disk(const JSONRequest& request, std::function<Response()> work);
+    Task<Response> show_webhook(const JSONRequest& request, std::int64_t id, int status,
+                                bool with_secret);
     // `queue` returns how many notices it has queued.
-    void queue_again(const JSONRequest& request, const Responder& respond,
-                     std::function<std::uint64_t(WebhookStore&)> queue);
+    Task<Response> queue_again(JSONRequest request,
+                               std::function<std::uint64_t(WebhookStore&)> queue);
 
     enum class TakeOver : std::uint8_t { none, under_way, done };
     bool has_taken_over(TakeOver& state, bool is_its_turn);
+    Task<> take_over(TakeOver* state);
     bool may_call_webhooks();
     bool may_send_mails();
     void wake_senders();
     void check_numbering(const FeedPage& page);
+    Task<> change_numbering();
     void count_pending();
 
     Host& host_;
@@ -101,6 +105,7 @@ class NotifierService : public JSONRequestHandler {
     MailCourier courier_;
     MailCourier push_courier_;
     const ViewReads reads_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::notifier

@@ -1,6 +1,5 @@
 #include "services/notifier/queued_messages.h"
 
-#include <memory>
 #include <optional>
 #include <tuple>
 #include <utility>
@@ -9,6 +8,7 @@
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
 #include "services/contract/account.h"
+#include "services/contract/store_tasks.h"
 
 namespace gavel::notifier {
 namespace {
@@ -59,24 +59,23 @@ std::optional<std::deque<Notice>> messages_in(const ServiceResult& result) {
 
 void QueuedMessages::apply(FeedPage page, std::function<void(bool)> done) {
     if (page.messages_index <= view_.index()) return view_.apply(std::move(page), std::move(done));
+    tasks_.add(stage_and_apply(std::move(page), std::move(done)));
+}
+
+Task<> QueuedMessages::stage_and_apply(FeedPage page, std::function<void(bool)> done) {
     const std::string target =
         "/messages?level=linearizable&after=" + std::to_string(view_.index()) +
         "&through=" + std::to_string(page.index) +
         "&last_kind=" + std::to_string(static_cast<int>(Notice::last_kind));
-    const auto stage = [this, kept = std::make_shared<FeedPage>(std::move(page)),
-                        done](const ServiceResult& result) {
-        const auto notices = messages_in(result);
-        const bool is_queued = notices && disk_.run(
-                                              [notices](MailOutbox& outbox) {
-                                                  outbox.stage(*notices);
-                                                  return true;
-                                              },
-                                              [this, kept, done](const auto&, bool) {
-                                                  view_.apply(std::move(*kept), done);
-                                              });
-        if (!is_queued) done(false);
-    };
-    auctions_.send(by_house("GET", target), lifetime_.guard(stage));
+    auto notices = messages_in(co_await auctions_.call(by_house("GET", target)));
+    if (!notices) co_return done(false);
+    const auto staging = run_on(disk_, [messages = std::move(*notices)](MailOutbox& outbox) {
+        outbox.stage(messages);
+        return true;
+    });
+    const auto staged = co_await staging;
+    if (!staged.was_queued) co_return done(false);
+    view_.apply(std::move(page), std::move(done));
 }
 
 }  // namespace gavel::notifier

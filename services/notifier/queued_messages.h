@@ -5,7 +5,7 @@
 #include <string>
 
 #include "common/http/client/service_client.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/contract/feed_follower.h"
 #include "services/notifier/mail_outbox.h"
 
@@ -26,10 +26,12 @@ class QueuedMessages : public FeedView {
     void restart(const std::string& log_id) override { view_.restart(log_id); }
 
   private:
+    Task<> stage_and_apply(FeedPage page, std::function<void(bool)> done);
+
     ServiceClient& auctions_;
     MailDisk& disk_;
     FeedView& view_;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::notifier

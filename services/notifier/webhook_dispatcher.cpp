@@ -6,8 +6,10 @@
 
 #include "common/base/clock.h"
 #include "common/base/crypto.h"
+#include "common/base/json_writer.h"
 #include "common/logging/logging.h"
 #include "services/contract/limits.h"
+#include "services/contract/store_tasks.h"
 #include "services/notifier/write_until_stored.h"
 
 namespace gavel::notifier {
@@ -35,6 +37,17 @@ WebRequest request_for(const Delivery& delivery, std::int64_t now_us, bool allow
     request.body = delivery.body;
     request.allow_private = allow_private;
     return request;
+}
+
+std::string test_body(std::int64_t now_us) {
+    std::string body;
+    {
+        JSONObject message(body);
+        message.text("type", "webhook.test");
+        message.text("timestamp", utc_text(now_us / 1'000'000, "%Y-%m-%dT%H:%M:%SZ"));
+        message.object("data");
+    }
+    return body;
 }
 
 // Without the URL: its path is often a secret.
@@ -94,24 +107,25 @@ void WebhookDispatcher::wake() {
         return;
     }
     parts_.host.loop().cancel(timer_);
-    looking_ = parts_.disk.run([now_us = parts_.host.wall_clock_us(), calls = calls_](
-                                   WebhookStore& store) { return store.due(now_us, calls); },
-                               [this](const auto&, const WebhookStore::Due& due) { on_due(due); });
-    if (!looking_) wake_after_ms(look_again_ms);
+    tasks_.add(send_due());
 }
 
-void WebhookDispatcher::on_due(const WebhookStore::Due& due) {
+Task<> WebhookDispatcher::send_due() {
+    const auto lookup =
+        run_on(parts_.disk, [now_us = parts_.host.wall_clock_us(), calls = calls_](
+                                WebhookStore& store) { return store.due(now_us, calls); });
+    looking_ = true;
+    const auto found = co_await lookup;
     looking_ = false;
+    if (!found.was_queued) co_return wake_after_ms(look_again_ms);
+    const WebhookStore::Due& due = found.value;
     // Without a free thread the rest waits for the end of a call, which wakes the dispatcher.
-    for (const auto& delivery : due.deliveries) {
-        const bool begun =
-            begin(delivery, limits::webhook_time_limit_ms,
-                  [this, delivery](const WebResponse& answer) { on_answered(delivery, answer); });
-        if (!begun) break;
-        calls_[delivery.webhook.id].insert(delivery.notice_id);
+    for (const Delivery& delivery : due.deliveries) {
+        if (free_thread() == nullptr) break;
+        tasks_.add(deliver(delivery));
     }
-    if (std::exchange(look_again_, false)) return wake();
-    if (!due.next_us) return;
+    if (std::exchange(look_again_, false)) co_return wake();
+    if (!due.next_us) co_return;
     const std::int64_t wait_us = *due.next_us - parts_.host.wall_clock_us();
     wake_after_ms(std::max<std::int64_t>(0, wait_us) / 1000 + 1);
 }
@@ -126,74 +140,66 @@ WebhookDispatcher::Thread* WebhookDispatcher::free_thread() {
     return threads_.back().get();
 }
 
-bool WebhookDispatcher::begin(const Delivery& delivery, std::int64_t time_limit_ms,
-                              std::function<void(const WebResponse&)> finish) {
+Task<std::optional<WebResponse>> WebhookDispatcher::call(Delivery delivery,
+                                                         std::int64_t time_limit_ms) {
     Thread* const thread = free_thread();
-    if (thread == nullptr) return false;
-    auto answered =
-        lifetime_.guard([this, thread, finish = std::move(finish)](const WebResponse& answer) {
-            thread->busy = false;
-            --counters_.calls;
-            finish(answer);
-        });
-    auto request = request_for(delivery, parts_.host.wall_clock_us(), parts_.allow_private);
+    if (thread == nullptr) co_return std::nullopt;
+    WebRequest request = request_for(delivery, parts_.host.wall_clock_us(), parts_.allow_private);
     request.time_limit_ms = time_limit_ms;
-    const bool queued = thread->executor->submit([&loop = parts_.host.loop(), call = parts_.call,
-                                                  request = std::move(request),
-                                                  answered = std::move(answered)]() mutable {
-        loop.post([answered = std::move(answered), answer = call(request)]() mutable {
-            answered(answer);
-        });
-    });
-    if (!queued) return false;
+    const auto called =
+        run_on(*thread->executor, parts_.host.loop(),
+               [send = parts_.call, request = std::move(request)] { return send(request); });
     thread->busy = true;
     ++counters_.calls;
-    return true;
+    std::optional<WebResponse> answer;
+    try {
+        answer = co_await called;
+    } catch (const ThreadBusy&) {
+        // As without a free thread.
+    }
+    thread->busy = false;
+    --counters_.calls;
+    co_return answer;
 }
 
-bool WebhookDispatcher::test(const Webhook& webhook,
-                             std::function<void(const WebResponse&)> callback) {
+Task<std::optional<WebResponse>> WebhookDispatcher::test(Webhook webhook) {
     const std::int64_t now_us = parts_.host.wall_clock_us();
     Delivery delivery;
-    delivery.webhook = webhook;
+    delivery.webhook = std::move(webhook);
     delivery.message_id = "msg_test_" + std::to_string(now_us);
-    delivery.body = R"({"type":"webhook.test","timestamp":")" +
-                    utc_text(now_us / 1'000'000, "%Y-%m-%dT%H:%M:%SZ") + R"(","data":{}})";
-    return begin(delivery, limits::webhook_test_time_limit_ms,
-                 [this, callback = std::move(callback)](const WebResponse& answer) {
-                     callback(answer);
-                     wake();  // for a notice that found no free thread
-                 });
+    delivery.body = test_body(now_us);
+    auto answer = co_await call(std::move(delivery), limits::webhook_test_time_limit_ms);
+    if (answer) wake();  // for a notice that found no free thread
+    co_return answer;
 }
 
-void WebhookDispatcher::on_answered(const Delivery& delivery, const WebResponse& answer) {
+Task<> WebhookDispatcher::deliver(Delivery delivery) {
+    const std::int64_t webhook_id = delivery.webhook.id;
+    calls_[webhook_id].insert(delivery.notice_id);
+    const auto answer = co_await call(delivery, limits::webhook_time_limit_ms);
+    if (answer) co_await record(delivery, *answer);
+    calls_[webhook_id].erase(delivery.notice_id);
+    if (calls_[webhook_id].empty()) calls_.erase(webhook_id);
+    if (!answer) co_return;
+    parts_.on_progress();
+    wake();
+}
+
+Task<> WebhookDispatcher::record(Delivery delivery, WebResponse answer) {
     const DeliveryResult result = delivery_result(answer);
     ++counters_.attempts[static_cast<std::size_t>(result)];
     const std::string text = answer_text(answer);
     if (result != DeliveryResult::delivered) log_failure(delivery, result, text);
-    struct Recorded {
-        bool given_up = false;
-        std::uint64_t dropped = 0;
-    };
-    write_until_stored(
-        parts_.host.loop(), parts_.disk, lifetime_,
-        [delivery, result, text, now_us = parts_.host.wall_clock_us()](WebhookStore& store) {
+    const auto stored = write_until_stored<Recorded>(
+        &parts_.host.loop(), &parts_.disk,
+        [delivery = std::move(delivery), result, text,
+         now_us = parts_.host.wall_clock_us()](WebhookStore& store) {
             const bool given_up = store.record(delivery, result, now_us, text);
             return Recorded{given_up, store.dropped()};
-        },
-        [this, delivery](const Recorded& recorded) {
-            counters_.given_up += recorded.given_up ? 1 : 0;
-            counters_.dropped = std::max(counters_.dropped, recorded.dropped);
-            on_recorded(delivery);
         });
-}
-
-void WebhookDispatcher::on_recorded(const Delivery& delivery) {
-    const auto calls = calls_.find(delivery.webhook.id);
-    calls->second.erase(delivery.notice_id);
-    if (calls->second.empty()) calls_.erase(calls);
-    parts_.on_progress();
-    wake();
+    const Recorded recorded = co_await stored;
+    counters_.given_up += recorded.given_up ? 1 : 0;
+    counters_.dropped = std::max(counters_.dropped, recorded.dropped);
 }
 
 void WebhookDispatcher::append_to(MetricsPage& page) const {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,7 +13,7 @@
 #include "common/host/host.h"
 #include "common/http/headers.h"
 #include "common/metrics/metrics_page.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "common/web/web_client.h"
 #include "services/notifier/webhook_store.h"
 
@@ -69,10 +70,9 @@ class WebhookDispatcher {
     // Looks for due notices: there are new ones, or the webhooks have changed.
     void wake();
 
-    // Sends a test message now, whether or not the webhook is on, and calls back with the answer.
-    // False when all threads are busy.
-    [[nodiscard]] bool test(const Webhook& webhook,
-                            std::function<void(const WebResponse&)> callback);
+    // Sends a test message now, whether or not the webhook is on. There is no response when all
+    // threads are busy. The dispatcher must outlive the task.
+    Task<std::optional<WebResponse>> test(Webhook webhook);
 
     const Counters& counters() const { return counters_; }
     void append_to(MetricsPage& page) const;
@@ -82,14 +82,18 @@ class WebhookDispatcher {
         std::unique_ptr<Executor> executor;
         bool busy = false;
     };
+    struct Recorded {
+        bool given_up = false;
+        std::uint64_t dropped = 0;
+    };
 
     void wake_after_ms(std::int64_t delay_ms);
-    void on_due(const WebhookStore::Due& due);
-    bool begin(const Delivery& delivery, std::int64_t time_limit_ms,
-               std::function<void(const WebResponse&)> finish);
+    Task<> send_due();
+    Task<> deliver(Delivery delivery);
+    Task<> record(Delivery delivery, WebResponse answer);
+    // There is no response when all threads are busy.
+    Task<std::optional<WebResponse>> call(Delivery delivery, std::int64_t time_limit_ms);
     Thread* free_thread();
-    void on_answered(const Delivery& delivery, const WebResponse& answer);
-    void on_recorded(const Delivery& delivery);
 
     Parts parts_;
     Counters counters_;
@@ -98,8 +102,8 @@ class WebhookDispatcher {
     bool looking_ = false;
     bool look_again_ = false;
     TimerId timer_;
-    Lifetime lifetime_;
-    std::vector<std::unique_ptr<Thread>> threads_;  // last: joined before the rest is destroyed
+    std::vector<std::unique_ptr<Thread>> threads_;  // joined before the rest is destroyed
+    Tasks tasks_;
 };
 
 }  // namespace gavel::notifier

@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <stdexcept>
 #include <utility>
 #include <vector>
@@ -11,7 +12,9 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/invalid_field.h"
 #include "common/http/network_address.h"
+#include "services/contract/fields.h"
 #include "services/contract/limits.h"
+#include "services/contract/store_tasks.h"
 #include "services/notifier/notice_numbers.h"
 #include "services/notifier/webhook_dispatcher.h"
 
@@ -26,10 +29,8 @@ constexpr const char* overloaded = "the notifier is overloaded, try again";
 constexpr const char* not_written = "the webhooks could not be written to disk";
 
 std::string text_of(const json& object, const char* name) {
-    const auto found = object.find(name);
-    if (found == object.end() || found->is_null()) return "";
-    if (!found->is_string()) throw invalid_field(name, std::string(name) + " must be text");
-    return found->get<std::string>();
+    const auto field = Fields(object).find(name);
+    return field ? field->text() : "";
 }
 
 bool is_private_address(const std::string& host) {
@@ -71,17 +72,15 @@ NoticeKinds bit_named(std::string_view name, bool is_for_webhook) {
 }
 
 NoticeKinds kinds_of(const json& object) {
-    const auto found = object.find("kinds");
-    if (found == object.end() || found->is_null()) return all_kinds();
-    if (!found->is_array() || found->empty())
-        throw invalid_field("kinds", "kinds must be a non-empty list");
+    const auto field = Fields(object).find("kinds");
+    if (!field) return all_kinds();
+    const json& names = field->list(1, SIZE_MAX, "kinds must be a non-empty list");
     NoticeKinds kinds = 0;
-    for (std::size_t i = 0; i < found->size(); ++i) {
-        const json& name = (*found)[i];
-        if (!name.is_string()) {
-            throw invalid_field(entry_path("kinds", i), "kinds must be a list of texts");
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        if (!names[i].is_string()) {
+            throw field->entry(i, "kinds").refusal("kinds must be a list of texts");
         }
-        kinds |= bit_named(name.get<std::string>(), true);
+        kinds |= bit_named(names[i].get<std::string>(), true);
     }
     return kinds;
 }
@@ -147,6 +146,12 @@ void follow_restore(Webhook& webhook, const json& restore) {
     webhook.done_index = dropped;
     webhook.open.clear();
     webhook.has_dropped = true;
+}
+
+// The answer for the client after work on the disk has failed.
+template <class Value>
+Response refusal_for(const StoreResult<Value>& failed) {
+    return JSONResponse::unavailable(failed.was_queued ? not_written : overloaded);
 }
 
 }  // namespace
@@ -230,40 +235,36 @@ nlohmann::ordered_json webhook_json(const Webhook& webhook, bool with_secret) {
     return out;
 }
 
-void WebhookRegistry::send(ServiceRequest request,
-                           std::function<void(const std::string& body)> then, Callback refuse) {
+Task<std::string> WebhookRegistry::send(ServiceRequest request) {
     request.timeout_ms = limits::behind_cluster_timeout_ms;
-    parts_.auctions.send(std::move(request),
-                         lifetime_.guard([then = std::move(then),
-                                          refuse = std::move(refuse)](const ServiceResult& result) {
-                             if (!result.ok())
-                                 return refuse(response_for(result.failure, "auction service"));
-                             if (result.response.status != 200) return refuse(result.response);
-                             then(result.response.body);
-                         }));
+    ServiceResult result = co_await parts_.auctions.call(std::move(request));
+    if (!result.ok()) throw HTTPError(response_for(result.failure, "auction service"));
+    if (result.response.status != 200) throw HTTPError(std::move(result.response));
+    co_return std::move(result.response.body);
 }
 
 // Until the first publication, the log may lack webhooks of an earlier version. A webhook that an
 // operator has seen must be there, for a backup and for its removal.
-void WebhookRegistry::refresh(Callback callback) {
-    constexpr int more_tries = 2;
-    if (has_published_) return refresh(std::move(callback), more_tries);
-    to_publish_.emplace_back(
-        [this, callback = std::move(callback)](const auto&) { refresh(callback, more_tries); });
-    if (!is_publishing_) publish_changes();
+Task<> WebhookRegistry::refresh() {
+    constexpr int max_tries = 3;
+    if (!has_published_) co_await next_publication();
+    for (int tries = 0; tries < max_tries; ++tries) {
+        std::string settings = co_await send(by_house("GET", "/settings?level=linearizable"));
+        if (co_await replace_copy(std::move(settings))) co_return;
+    }
+    throw HTTPError(JSONResponse::unavailable(overloaded));
 }
 
-void WebhookRegistry::refresh(Callback callback, int more_tries) {
-    send(
-        by_house("GET", "/settings?level=linearizable"),
-        [this, callback, more_tries](const std::string& body) {
-            replace_copy(body, callback, more_tries);
-        },
-        callback);
+Task<bool> WebhookRegistry::try_refresh() {
+    try {
+        co_await refresh();
+        co_return true;
+    } catch (const HTTPError&) {
+        co_return false;
+    }
 }
 
-void WebhookRegistry::replace_copy(const std::string& settings, const Callback& callback,
-                                   int more_tries) {
+Task<bool> WebhookRegistry::replace_copy(std::string settings) {
     std::uint64_t settings_index = 0;
     std::vector<Webhook> webhooks;
     std::optional<std::uint64_t> timed_numbers_index;
@@ -281,99 +282,70 @@ void WebhookRegistry::replace_copy(const std::string& settings, const Callback& 
             timed_numbers_index = setting.at("since").get<std::uint64_t>();
         }
     } catch (const std::exception&) {
-        return callback(JSONResponse::error(502, "the auction service's settings cannot be read"));
+        throw HTTPError(502, "the auction service's settings cannot be read");
     }
-    // The answer is from before a change that the copy has.
-    if (settings_index < written_index_) {
-        if (more_tries > 0) return refresh(callback, more_tries - 1);
-        return callback(JSONResponse::unavailable(overloaded));
-    }
+    if (settings_index < written_index_) co_return false;
     has_receivers_ = !webhooks.empty();
     has_timed_numbers_ = timed_numbers_index.has_value();
-    const bool queued = parts_.disk.run(
-        [webhooks = std::move(webhooks), timed_numbers_index](WebhookStore& store) {
+    const auto replacement = run_on(
+        parts_.disk, [webhooks = std::move(webhooks), timed_numbers_index](WebhookStore& store) {
             store.timed_numbers_index = timed_numbers_index;
             store.replace_copy(webhooks);
             return store.list(WebhookStore::Pending::uncounted).size();
-        },
-        [this, settings_index, is_waiting, callback](const auto& error, std::size_t count) {
-            if (error) return callback(JSONResponse::unavailable(not_written));
-            if (settings_index >= settings_index_) holds_messages_ = is_waiting;
-            settings_index_ = settings_index;
-            count_ = count;
-            callback(std::nullopt);
         });
-    if (!queued) callback(JSONResponse::unavailable(overloaded));
+    const auto count = co_await replacement;
+    if (!count.ok()) throw HTTPError(refusal_for(count));
+    if (settings_index >= settings_index_) holds_messages_ = is_waiting;
+    settings_index_ = settings_index;
+    count_ = count.value;
+    co_return true;
 }
 
-void WebhookRegistry::set(std::int64_t id, const std::string& value, When when, Callback callback) {
+Task<> WebhookRegistry::set(std::int64_t id, std::string value, When when) {
     const std::string name = id == mail_transport ? mail_outbox_setting
                              : id == push_transport
                                  ? push_outbox_setting
                                  : std::string(setting_prefix) + std::to_string(id);
     const json change{{"value", value}, {"when", when == When::is_new ? "new" : "exists"}};
-    send(
-        by_house("PUT", "/settings/" + name, json_text(change)),
-        [this, callback](const std::string& body) {
-            const auto answer = try_parse_json(body);
-            if (answer.is_object()) {
-                written_index_ = answer.value("settings_index", std::uint64_t{0});
-            }
-            callback(std::nullopt);
-        },
-        callback);
+    const json answer =
+        try_parse_json(co_await send(by_house("PUT", "/settings/" + name, json_text(change))));
+    if (answer.is_object()) written_index_ = answer.value("settings_index", std::uint64_t{0});
 }
 
-void WebhookRegistry::begin_timed_numbers(const Callback& callback) {
-    if (has_timed_numbers_) return callback(std::nullopt);
-    send(
-        by_house("PUT", std::string("/settings/") + timed_numbers_setting,
-                 R"({"value":"1","when":"new"})"),
-        [callback](const std::string&) { callback(std::nullopt); },
-        [callback](const std::optional<Response>& refusal) {
-            const bool exists = refusal && refusal->status == 409;
-            callback(exists ? std::nullopt : refusal);
-        });
+Task<> WebhookRegistry::begin_timed_numbers() {
+    if (has_timed_numbers_) co_return;
+    try {
+        co_await send(by_house("PUT", std::string("/settings/") + timed_numbers_setting,
+                               R"({"value":"1","when":"new"})"));
+    } catch (const HTTPError& error) {
+        if (error.status() != 409) throw;  // 409: the setting exists
+    }
 }
 
-void WebhookRegistry::add(const Webhook& webhook, Callback callback) {
-    refresh([this, webhook, callback = std::move(callback)](std::optional<Response> refusal) {
-        if (refusal) return callback(std::move(refusal));
-        if (count_ >= limits::max_webhooks) {
-            return callback(
-                JSONResponse::error(409, "there are too many webhooks; delete one first"));
-        }
-        set(webhook.id, json_text(setting_of(webhook)), When::is_new,
-            [this, callback](std::optional<Response> not_set) {
-                if (not_set) return callback(std::move(not_set));
-                refresh(callback);
-            });
-    });
+Task<> WebhookRegistry::add(Webhook webhook) {
+    co_await refresh();
+    if (count_ >= limits::max_webhooks) {
+        throw HTTPError(409, "there are too many webhooks; delete one first");
+    }
+    co_await set(webhook.id, json_text(setting_of(webhook)), When::is_new);
+    co_await refresh();
 }
 
-void WebhookRegistry::remove(std::int64_t id, Callback callback) {
-    set(id, "", When::exists,
-        [this, callback = std::move(callback)](std::optional<Response> refusal) {
-            if (refusal) return callback(std::move(refusal));
-            refresh(callback);
-        });
+Task<> WebhookRegistry::remove(std::int64_t id) {
+    co_await set(id, "", When::exists);
+    co_await refresh();
 }
 
-void WebhookRegistry::change(std::int64_t id, WebhookChange change, Callback callback) {
-    refresh([this, id, change = std::move(change),
-             callback = std::move(callback)](std::optional<Response> refusal) {
-        if (refusal) return callback(std::move(refusal));
-        const bool queued =
-            parts_.disk.run([id, change](WebhookStore& store) { return store.change(id, change); },
-                            [this, callback](const auto& error, bool is_found) {
-                                if (error) return callback(JSONResponse::unavailable(not_written));
-                                if (!is_found)
-                                    return callback(JSONResponse::error(404, "webhook not found"));
-                                to_publish_.push_back(callback);
-                                if (!is_publishing_) publish_changes();
-                            });
-        if (!queued) callback(JSONResponse::unavailable(overloaded));
-    });
+Task<> WebhookRegistry::change(std::int64_t id, WebhookChange change) {
+    co_await refresh();
+    const auto changing = run_on(
+        parts_.disk,
+        [id, change = std::move(change)](WebhookStore& store) { return store.change(id, change); });
+    const auto is_found = co_await changing;
+    if (!is_found.ok()) throw HTTPError(refusal_for(is_found));
+    if (!is_found.value) throw HTTPError(404, "webhook not found");
+    Refusal refusal = co_await next_publication();
+    if (refusal) throw HTTPError(std::move(*refusal));
 }
 
 void WebhookRegistry::publish_changes_soon() {
@@ -381,59 +353,59 @@ void WebhookRegistry::publish_changes_soon() {
     timer_ = parts_.scheduler.call_after_ms(publish_after_ms, [this] {
         timer_ = {};
         if (is_publishing_) return publish_changes_soon();
-        publish_changes();
+        tasks_.add(publish_changes());
     });
 }
 
-void WebhookRegistry::publish_changes() {
-    is_publishing_ = true;
-    const auto publication = std::make_shared<Publication>();
-    publication->callbacks = std::exchange(to_publish_, {});
-    const bool queued = parts_.disk.run(
-        [](WebhookStore& store) { return store.changed(); },
-        [this, publication](const auto& error, const std::vector<WebhookStore::Changed>& changed) {
-            if (error) publication->refusal = JSONResponse::unavailable(not_written);
-            publication->unanswered = changed.size();
-            if (changed.empty()) return finish(*publication);
-            for (const auto& item : changed) publish(item, publication);
-        });
-    if (queued) return;
-    publication->refusal = JSONResponse::unavailable(overloaded);
-    finish(*publication);
+Task<WebhookRegistry::Refusal> WebhookRegistry::next_publication() {
+    return task_from<Refusal>([this](const Completion<Refusal>& done) {
+        to_publish_.push_back(done);
+        if (!is_publishing_) tasks_.add(publish_changes());
+    });
 }
 
-void WebhookRegistry::publish(const WebhookStore::Changed& changed,
-                              const std::shared_ptr<Publication>& publication) {
+Task<> WebhookRegistry::publish_changes() {
+    is_publishing_ = true;
+    const auto callers = std::exchange(to_publish_, {});
+    const auto lookup = run_on(parts_.disk, [](WebhookStore& store) { return store.changed(); });
+    const auto changed = co_await lookup;
+    Refusal refusal;
+    if (!changed.ok()) refusal = refusal_for(changed);
+    std::vector<Task<Refusal>> writes;  // they run at once
+    writes.reserve(changed.value.size());
+    for (const WebhookStore::Changed& one : changed.value) writes.push_back(publish(one));
+    for (const Task<Refusal>& write : writes) {
+        Refusal failure = co_await write;
+        if (failure) refusal = std::move(failure);
+    }
+    is_publishing_ = false;
+    has_published_ = has_published_ || !refusal;
+    if (refusal) publish_changes_soon();
+    for (const Completion<Refusal>& done : callers) done(refusal);
+    if (!to_publish_.empty() && !is_publishing_) tasks_.add(publish_changes());
+}
+
+Task<WebhookRegistry::Refusal> WebhookRegistry::publish(WebhookStore::Changed changed) {
     const std::int64_t id = changed.webhook.id;
     // The log does not have a webhook that an earlier version registered.
     const When when = changed.webhook.since_index < 0 ? When::is_new : When::exists;
     json setting = setting_of(changed.webhook);
     // It is older than its setting, so it also gets the notices of the entries in between.
     if (changed.webhook.since_index <= 0) setting["since"] = 0;
-    set(id, json_text(setting), when,
-        [this, id, version = changed.version, publication](std::optional<Response> refusal) {
-            const bool was_removed = refusal && refusal->status == 409;
-            if (refusal && !was_removed) {
-                publication->refusal = std::move(refusal);
-            } else {
-                // When the disk is overloaded, the change is published once more.
-                (void)parts_.disk.run(
-                    [id, version](WebhookStore& store) {
-                        store.published(id, version);
-                        return true;
-                    },
-                    [](const auto&, bool) {});
-            }
-            if (--publication->unanswered == 0) finish(*publication);
-        });
-}
-
-void WebhookRegistry::finish(Publication& publication) {
-    is_publishing_ = false;
-    has_published_ = has_published_ || !publication.refusal;
-    if (publication.refusal) publish_changes_soon();
-    for (const auto& callback : publication.callbacks) callback(publication.refusal);
-    if (!to_publish_.empty() && !is_publishing_) publish_changes();
+    try {
+        co_await set(id, json_text(setting), when);
+    } catch (const HTTPError& error) {
+        const bool was_removed = error.status() == 409;
+        if (!was_removed) co_return JSONResponse::error(error);
+    }
+    // When the disk is overloaded, the change is published once more.
+    (void)parts_.disk.run(
+        [id, version = changed.version](WebhookStore& store) {
+            store.published(id, version);
+            return true;
+        },
+        [](const auto&, bool) {});
+    co_return std::nullopt;
 }
 
 void WebhookRegistry::apply(FeedPage page, std::function<void(bool)> done) {
@@ -444,11 +416,12 @@ void WebhookRegistry::apply(FeedPage page, std::function<void(bool)> done) {
     if (page.settings_index <= settings_index_ && !may_be_stale) {
         return parts_.view.apply(std::move(page), std::move(done));
     }
-    refresh([this, page = std::move(page),
-             done = std::move(done)](const std::optional<Response>& refusal) mutable {
-        if (refusal) return done(false);
-        parts_.view.apply(std::move(page), std::move(done));
-    });
+    tasks_.add(refresh_and_apply(std::move(page), std::move(done)));
+}
+
+Task<> WebhookRegistry::refresh_and_apply(FeedPage page, std::function<void(bool)> done) {
+    if (!co_await try_refresh()) co_return done(false);
+    parts_.view.apply(std::move(page), std::move(done));
 }
 
 void WebhookRegistry::restart(const std::string& log_id) {

@@ -2,7 +2,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -11,7 +10,7 @@
 #include <vector>
 
 #include "common/http/client/service_client.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/contract/feed_follower.h"
 #include "services/notifier/webhook_store.h"
 
@@ -43,7 +42,9 @@ nlohmann::ordered_json webhook_json(const Webhook& webhook, bool with_secret);
 // It receives the pages of the feed before the view does, and passes on a page only after the copy
 // has the settings that were valid when the page was sent.
 //
-// Loop thread only. Borrows its parts.
+// A task that fails throws HTTPError with the answer for the client.
+//
+// Loop thread only. Borrows its parts, and must outlive its tasks.
 class WebhookRegistry : public FeedView {
   public:
     struct Parts {
@@ -57,20 +58,20 @@ class WebhookRegistry : public FeedView {
     WebhookRegistry(const WebhookRegistry&) = delete;
     WebhookRegistry& operator=(const WebhookRegistry&) = delete;
 
-    // Gets the answer for the client after a failure, and nothing after success.
-    using Callback = std::function<void(std::optional<Response> refusal)>;
-    // Calls back when the copy has every webhook that was registered before the call.
-    void refresh(Callback callback);
+    // Ends when the copy has every webhook that was registered before the call.
+    Task<> refresh();
+    // The same, but a failure gives false.
+    Task<bool> try_refresh();
     // These change the log, then refresh the copy.
-    void add(const Webhook& webhook, Callback callback);
-    void remove(std::int64_t id, Callback callback);
+    Task<> add(Webhook webhook);
+    Task<> remove(std::int64_t id);
     // Changes the copy, then the log. A refusal other than 404 does not undo the change: it is
     // written to the log later.
-    void change(std::int64_t id, WebhookChange change, Callback callback);
+    Task<> change(std::int64_t id, WebhookChange change);
     // Writes the store's changes to the log, once a second at most.
     void publish_changes_soon();
     // Writes timed_numbers_setting to the log, unless it is there (NoticeNumbers).
-    void begin_timed_numbers(const Callback& callback);
+    Task<> begin_timed_numbers();
     // The log has a webhook, or the transport of mails or push messages.
     bool has_receivers() const { return has_receivers_; }
     // The house waits after a restore, or the registry does not know yet whether it does.
@@ -85,21 +86,21 @@ class WebhookRegistry : public FeedView {
 
   private:
     enum class When : std::uint8_t { is_new, exists };
-    void set(std::int64_t id, const std::string& value, When when, Callback callback);
-    void send(ServiceRequest request, std::function<void(const std::string& body)> then,
-              Callback refuse);
-    void refresh(Callback callback, int more_tries);
-    void replace_copy(const std::string& settings, const Callback& callback, int more_tries);
-    void publish_changes();
-    // Changes of the store on their way to the log. One at a time, so that the last value wins.
-    struct Publication {
-        std::size_t unanswered = 0;
-        std::optional<Response> refusal;
-        std::vector<Callback> callbacks;
-    };
-    void publish(const WebhookStore::Changed& changed,
-                 const std::shared_ptr<Publication>& publication);
-    void finish(Publication& publication);
+    using Refusal = std::optional<Response>;  // nothing after success
+
+    // The body of the auction service's response.
+    Task<std::string> send(ServiceRequest request);
+    Task<> set(std::int64_t id, std::string value, When when);
+    // False if the settings are from before a change that the copy has.
+    Task<bool> replace_copy(std::string settings);
+    Task<> refresh_and_apply(FeedPage page, std::function<void(bool)> done);
+
+    // A publication writes the store's changes to the log. Only one runs at a time, so that the
+    // last value wins.
+    Task<> publish_changes();
+    // Ends with a publication that begins now or later.
+    Task<Refusal> next_publication();
+    Task<Refusal> publish(WebhookStore::Changed changed);
 
     Parts parts_;
     std::uint64_t settings_index_ = 0;  // of the copy
@@ -111,8 +112,8 @@ class WebhookRegistry : public FeedView {
     bool has_receivers_ = false;
     bool holds_messages_ = true;
     bool has_timed_numbers_ = false;
-    std::vector<Callback> to_publish_;  // wait for the end of the next publication
-    Lifetime lifetime_;
+    std::vector<Completion<Refusal>> to_publish_;  // wait for the end of the next publication
+    Tasks tasks_;
 };
 
 }  // namespace gavel::notifier

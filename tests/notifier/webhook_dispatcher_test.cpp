@@ -232,14 +232,18 @@ TEST_CASE("after the queue of the disk was full, the dispatcher tries again") {
     CHECK(dispatch.calls.queued() == 1);
 }
 
+Task<> store_in(std::optional<WebResponse>* answer, Task<std::optional<WebResponse>> task) {
+    *answer = co_await task;
+}
+
 TEST_CASE("a test message goes out at once, also when the webhook is off") {
     Dispatch dispatch;
     dispatch.add("http://one.example/");
     Webhook webhook = dispatch.store.webhooks().list().front();
     webhook.off_reason = "gone";
     std::optional<WebResponse> answer;
-    CHECK(
-        dispatch.dispatcher.test(webhook, [&](const WebResponse& response) { answer = response; }));
+    Tasks tasks;
+    tasks.add(store_in(&answer, dispatch.dispatcher.test(webhook)));
     dispatch.run_calls();
     REQUIRE(answer);
     CHECK(answer_text(*answer) == "it answered with status 200");

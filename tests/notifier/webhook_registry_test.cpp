@@ -2,7 +2,9 @@
 
 #include <doctest/doctest.h>
 
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/base/json.h"
@@ -34,18 +36,28 @@ struct Machine {
         scheduler.run_ready();
     }
     std::vector<Delivery> due() { return store.webhooks().due(0, {}).deliveries; }
+    // The status of the task's refusal; 0 after success, and nothing if it has not ended.
+    std::optional<int> finish(Task<> task) {
+        status.reset();
+        tasks.add(note_status(std::move(task)));
+        scheduler.run_ready();
+        return status;
+    }
+    Task<> note_status(Task<> task) {
+        try {
+            co_await task;
+            status = 0;
+        } catch (const HTTPError& refusal) {
+            status = refusal.status();
+        }
+    }
     std::optional<int> add(std::int64_t id) {
-        std::optional<int> refusal;
         Webhook webhook;
         webhook.id = id;
         webhook.url = "https://example.com/";
         webhook.secret = secret;
         webhook.kinds = all_kinds();
-        registry.add(webhook, [&refusal](const std::optional<Response>& response) {
-            refusal = response ? response->status : 0;
-        });
-        scheduler.run_ready();
-        return refusal;
+        return finish(registry.add(webhook));
     }
 
     FakeSettings& settings;
@@ -56,6 +68,8 @@ struct Machine {
     StoredView view{scheduler, disk, store, trouble};
     WebhookDisk webhook_disk{scheduler, disk, store.webhooks(), trouble};
     WebhookRegistry registry{{scheduler, settings, webhook_disk, view}};
+    std::optional<int> status;
+    Tasks tasks;
 };
 
 TEST_CASE("a webhook that one machine registered gets its notices from every machine") {
@@ -97,15 +111,9 @@ TEST_CASE("a webhook of an old file is in the log after a refresh, and can be re
     FakeSettings log;
     Machine one(log);
     add_to_file_only(one);
-    one.registry.refresh([](const std::optional<Response>&) {});
-    one.scheduler.run_ready();
+    one.finish(one.registry.refresh());
     CHECK(log.settings.size() == 1);
-    int status = -1;
-    one.registry.remove(1, [&status](const std::optional<Response>& refusal) {
-        status = refusal ? refusal->status : 0;
-    });
-    one.scheduler.run_ready();
-    CHECK(status == 0);
+    CHECK(one.finish(one.registry.remove(1)) == 0);
     CHECK(log.settings.empty());
     CHECK(one.store.webhooks().list().empty());
 }
@@ -115,8 +123,7 @@ TEST_CASE("a webhook of an old file of another log gets the notices of this one"
     Machine one(log);
     add_to_file_only(one);
     one.store.append(page("another", 90, {}));
-    one.registry.refresh([](const std::optional<Response>&) {});
-    one.scheduler.run_ready();
+    one.finish(one.registry.refresh());
     one.feed(5);
     CHECK(one.due().size() == 1);
 }
@@ -172,12 +179,8 @@ TEST_CASE("an operator's change reaches every machine, also while others are pub
     one.registry.publish_changes_soon();
     std::vector<int> refusals;
     const auto change = [&](std::int64_t id, const std::string& url) {
-        one.registry.change(
-            id, [url](Webhook& webhook) { webhook.url = url; },
-            [&](const std::optional<Response>& refusal) {
-                refusals.push_back(refusal ? refusal->status : 0);
-            });
-        one.scheduler.run_ready();
+        const auto set_url = [url](Webhook& webhook) { webhook.url = url; };
+        refusals.push_back(one.finish(one.registry.change(id, set_url)).value());
     };
     change(7, "https://example.com/new");
     change(8, "https://example.com/new");
