@@ -44,13 +44,15 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
                       clients.start_lines, clients.setup.cluster_secret, clients.setup.announce}),
       setup_sessions_({host, clients.auctions, clients.setup.cluster_secret,
                        clients.setup.other_secret, clients.secrets_dir + "/setup-sessions"}),
-      accounts_({host, clients.auctions, clients.accounts, writes_, lookup_, operator_link_,
-                 clients.access, clients.public_url, &setup_sessions_}),
+      people_(clients.auctions, clients.accounts),
+      sign_in_({host, people_, writes_, lookup_, operator_link_, setup_sessions_, clients.access,
+                clients.public_url}),
+      accounts_({host, clients.auctions, people_, sign_in_, writes_, clients.public_url}),
       credentials_({host, clients.auctions, writes_, lookup_, clients.public_url}),
       converter_(host.make_thread("jpeg", {.background = true})),
       images_(loop_, clients.auctions, writes_, *converter_),
       activity_(host, view_, hub_),
-      settlement_(loop_, clients.auctions, accounts_, clients.accounts),
+      settlement_(loop_, clients.auctions, people_),
       relay_({clients.auctions, clients.history, clients_.listed, view_, writes_,
               clients.public_url, host}),
       auctions_(loop_, view_, writes_, relay_, activity_),
@@ -58,12 +60,12 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
       house_({loop_, clients.auctions, view_, writes_, lookup_, health_, status_, activity_,
               [this] { return readiness(); }, clients.public_url}),
       setup_({host, clients_.setup, setup_sessions_, clients.public_url}),
-      webhooks_(host, clients_.listed),
+      webhooks_(host, relay_),
       apis_(&accounts_, &credentials_, &auctions_, &go_, &house_, &images_, &invoices_, &relay_,
-            &settlement_, &setup_, &stream_, &webhooks_),
+            &settlement_, &setup_, &sign_in_, &stream_, &webhooks_),
       repetitions_(host, writes_, clients.cluster_secret),
-      go_routes_(go_routes(), apis_, lookup_, clients.access),
-      routes_(public_routes(), apis_, lookup_, clients.access, &repetitions_),
+      go_routes_(loop_, go_routes(), apis_, lookup_, clients.access),
+      routes_(loop_, public_routes(), apis_, lookup_, clients.access, &repetitions_),
       bidding_probe_(loop_, limits::probe_timeout_ms, [&auctions = clients.auctions] {
           return std::vector<SharedProbe::Target>{{&auctions}};
       }) {
@@ -94,22 +96,19 @@ void GatewayService::start() {
     activity_.start();
     setup_sessions_.start();
     if (clients_.accounts != nullptr) operator_link_.offer();
-    watch_bidding();
+    tasks_.add(watch_bidding());
 }
 
-void GatewayService::watch_bidding() {
-    const auto watch_on = [this] {
-        loop_.call_after_ms(limits::probe_keep_ms, lifetime_.guard([this] { watch_bidding(); }));
-    };
-    if (!hub_.has_subscribers()) {
-        watch_on();
-        return;
+Task<> GatewayService::watch_bidding() {
+    int failed_probes = 0;  // in a row
+    while (true) {
+        if (hub_.has_subscribers()) {
+            const auto answers = co_await bidding_probe_.read();
+            failed_probes = answers.front().ok() ? 0 : failed_probes + 1;
+            hub_.set_paused(failed_probes >= probes_until_paused);
+        }
+        co_await pause_ms(loop_, limits::probe_keep_ms);
     }
-    bidding_probe_.read([this, watch_on](const auto& answers) {
-        failed_probes_ = answers.front().ok() ? 0 : failed_probes_ + 1;
-        hub_.set_paused(failed_probes_ >= probes_until_paused);
-        watch_on();
-    });
 }
 
 void GatewayService::append_to(MetricsPage& page) const {
@@ -139,14 +138,16 @@ void GatewayService::append_to(MetricsPage& page) const {
 
 void GatewayService::handle(JSONRequest&& request, Responder respond) const {
     if (!asks_for_trace(request)) return dispatch(std::move(request), std::move(respond));
-    // The header must not change the outcome. So if the caller is no operator, or cannot be looked
-    // up now, the request goes on without a trace.
-    auto proceed = [this, trace = std::make_shared<Trace>(loop_, *this, request), request,
-                    respond](const std::optional<CallerAccount>& caller) mutable {
-        if (caller && caller->is_operator()) attach_trace(trace, request, respond);
-        dispatch(std::move(request), std::move(respond));
-    };
-    lookup_.guess(request, lifetime_.guard(std::move(proceed)));
+    tasks_.add(dispatch_with_trace(std::move(request), std::move(respond)));
+}
+
+// The header must not change the outcome. So if the caller is no operator, or cannot be looked up
+// now, the request goes on without a trace.
+Task<> GatewayService::dispatch_with_trace(JSONRequest request, Responder respond) const {
+    const auto trace = std::make_shared<Trace>(loop_, *this, request);
+    const auto caller = co_await lookup_.guess(request);
+    if (caller && caller->is_operator()) attach_trace(trace, request, respond);
+    dispatch(std::move(request), std::move(respond));
 }
 
 void GatewayService::dispatch(JSONRequest&& request, Responder&& respond) const {

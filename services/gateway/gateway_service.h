@@ -10,7 +10,7 @@
 #include "common/http/client/service_client.h"
 #include "common/http/compression.h"
 #include "common/http/json_request_handler.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/contract/account.h"
 #include "services/contract/feed_follower.h"
 #include "services/contract/limits.h"
@@ -18,6 +18,8 @@
 #include "services/gateway/accounts/audit_queue.h"
 #include "services/gateway/accounts/credentials_api.h"
 #include "services/gateway/accounts/operator_link.h"
+#include "services/gateway/accounts/people.h"
+#include "services/gateway/accounts/sign_in_api.h"
 #include "services/gateway/backend/auctions_view.h"
 #include "services/gateway/backend/write_path.h"
 #include "services/gateway/health/activity.h"
@@ -42,7 +44,7 @@ namespace gavel::gateway {
 // The gateway: the public REST API, the event stream (docs/api.md), and the API of an earlier
 // platform written in Go (go_dialect_handler.h). Auctions are read from the gateway's own view; the
 // services behind the gateway answer everything else. This class puts the parts together; the
-// routes are in routes/route_table.cpp. Loop thread only; borrows the host and the clients.
+// routes are in route_table.cpp. Loop thread only; borrows the host and the clients.
 class GatewayService : public JSONRequestHandler {
   public:
     // What the verdict on health needs to know of the settings.
@@ -94,6 +96,7 @@ class GatewayService : public JSONRequestHandler {
     const JSONRequestHandler& go_handler() const { return go_routes_; }
 
   private:
+    Task<> dispatch_with_trace(JSONRequest request, Responder respond) const;
     // Records requests for the audit log, and completes the headers of answers.
     void dispatch(JSONRequest&& request, Responder&& respond) const;
     void handle_without_route(const JSONRequest& request, const Responder& respond) const override;
@@ -101,7 +104,7 @@ class GatewayService : public JSONRequestHandler {
     static std::vector<GatewayStatus::Service> services_behind(const Clients& clients);
     // Probes the auction service each second while the event stream has subscribers. Bidding is
     // paused while the service cannot be reached or its cluster has no majority.
-    void watch_bidding();
+    Task<> watch_bidding();
 
     Scheduler& loop_;
     const Clients clients_;
@@ -119,6 +122,8 @@ class GatewayService : public JSONRequestHandler {
     AccountLookup lookup_;
     OperatorLink operator_link_;
     SetupSessions setup_sessions_;
+    People people_;
+    SignInAPI sign_in_;
     AccountsAPI accounts_;
     CredentialsAPI credentials_;
     const std::unique_ptr<Executor> converter_;  // a thread that converts images
@@ -137,8 +142,7 @@ class GatewayService : public JSONRequestHandler {
     RouteHandler go_routes_;
     RouteHandler routes_;
     SharedProbe bidding_probe_;
-    int failed_probes_ = 0;  // in a row
-    Lifetime lifetime_;
+    mutable Tasks tasks_;
 };
 
 }  // namespace gavel::gateway

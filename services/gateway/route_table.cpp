@@ -16,6 +16,7 @@
 
 #include "services/gateway/accounts/accounts_api.h"
 #include "services/gateway/accounts/credentials_api.h"
+#include "services/gateway/accounts/sign_in_api.h"
 #include "services/gateway/house/house_api.h"
 #include "services/gateway/house/invoices_api.h"
 #include "services/gateway/house/relay_api.h"
@@ -33,14 +34,20 @@ namespace {
 
 // Forwards the request to its path without /api, at a service of runner/service_table.cpp.
 RouteAction relayed_to(const char* service) {
-    return RouteAction([service](const APIs& apis, const JSONRequest& request) {
-        return std::get<RelayAPI*>(apis)->ask_listed(service, request);
+    return RouteAction([service](const APIs& apis, const JSONRequest& request, CallerCheck check) {
+        return std::get<RelayAPI*>(apis)->ask_listed(service, request, std::move(check));
     });
 }
 
 // For a relayed write that can succeed without a command, so that the log would not learn its key.
 RouteAction guarded(RouteAction action) {
     action.passes_key = false;
+    return action;
+}
+
+// For a change that calls several services in sequence (routes/deadline.h).
+RouteAction with_deadline(RouteAction action) {
+    action.has_deadline = true;
     return action;
 }
 
@@ -59,20 +66,16 @@ Repetition queued() {
 }
 // For a test message, whose detailed result the log does not keep.
 Repetition delivered() {
-    const auto describe = [](const APIs&, const JSONRequest& request) -> AfterCheck {
-        return [was_delivered = attempt_of(request)->remembered != 0](const auto&,
-                                                                      const Responder& respond) {
-            respond(JSONResponse(200, {{"delivered", was_delivered},
-                                       {"result", "an earlier request has made this test"}}));
-        };
+    const auto describe = [](const APIs&, const JSONRequest& request, const Responder& respond) {
+        respond(JSONResponse(200, {{"delivered", attempt_of(request)->remembered != 0},
+                                   {"result", "an earlier request has made this test"}}));
     };
     return {.remembered = "delivered", .answer = RouteAction(describe)};
 }
 // For a deletion that first responds with what it has deleted.
 Repetition without_content() {
-    return showing(RouteAction([](const APIs&, const JSONRequest&) -> AfterCheck {
-        return [](const auto&, const Responder& respond) { respond(no_content()); };
-    }));
+    return showing(RouteAction(
+        [](const APIs&, const JSONRequest&, const Responder& respond) { respond(no_content()); }));
 }
 
 constexpr Callers anybody{.roles = Roles::all(), .guests = Guests::always, .suspended_too = true};
@@ -418,18 +421,18 @@ std::vector<Route> rest_routes() {
         {"POST", "/api/setup/phone", anybody, audited(), &SetupAPI::note_phone},
 
         // Signing in and out. The link, passkey or key in the request authenticates the caller.
-        {"GET", "/api/me", anybody, unaudited, &AccountsAPI::describe_caller},
-        {"POST", "/api/sign_in", anybody, audited("keep_name with_code"), &AccountsAPI::sign_in},
+        {"GET", "/api/me", anybody, unaudited, &SignInAPI::describe_caller},
+        {"POST", "/api/sign_in", anybody, audited("keep_name with_code"), &SignInAPI::sign_in},
         {"POST", "/api/sign_in/check", anybody, audited("with_name"), &CredentialsAPI::check_link},
-        {"GET", "/api/sign_in/provider", anybody, unaudited, &AccountsAPI::begin_with_provider},
+        {"GET", "/api/sign_in/provider", anybody, unaudited, &SignInAPI::begin_with_provider},
         {"GET", "/api/sign_in/provider/callback", anybody, audited(),
-         &AccountsAPI::return_from_provider},
+         &SignInAPI::return_from_provider},
         {"POST", "/api/sign_in/provider/callback", anybody, audited(),
-         &AccountsAPI::take_form_of_provider},
+         &SignInAPI::take_form_of_provider},
         {"GET", "/api/unsubscribe/<key>", anybody, with_secret_in_path(unaudited),
-         &AccountsAPI::offer_to_unsubscribe},
+         &SignInAPI::offer_to_unsubscribe},
         {"POST", "/api/unsubscribe/<key>", anybody, with_secret_in_path(audited()),
-         &AccountsAPI::unsubscribe},
+         &SignInAPI::unsubscribe},
         {"POST", "/api/sign_out", anybody, audited("everywhere"), &CredentialsAPI::sign_out},
 
         // Accounts and credentials. Only the desk can access other people's; other callers can read
@@ -440,15 +443,16 @@ std::vector<Route> rest_routes() {
          with_secret()},
         {"GET", "/api/accounts/<account>", any_account, unaudited, &AccountsAPI::read_one_account},
         {"PATCH", "/api/accounts/<account>", active_accounts,
-         audited("role state limit messages paddle"), &AccountsAPI::change_account,
+         audited("role state limit messages paddle"), with_deadline(&AccountsAPI::change_account),
          showing(&AccountsAPI::read_one_account)},
         {"DELETE", "/api/accounts/<account>", active_accounts, audited(),
-         &AccountsAPI::delete_account},
+         with_deadline(&AccountsAPI::delete_account)},
         {"GET", "/api/accounts/<account>/unsettled", by_log(active_accounts), unaudited,
          &RelayAPI::read_secret},
         {"PUT", "/api/accounts/<account>/address", active_accounts, audited(),
-         &AccountsAPI::set_address},
-        {"PUT", "/api/accounts/<account>/email", desk, audited(), &AccountsAPI::give_email},
+         with_deadline(&AccountsAPI::set_address)},
+        {"PUT", "/api/accounts/<account>/email", desk, audited(),
+         with_deadline(&AccountsAPI::give_email)},
         {"POST", "/api/accounts/<account>/merge", by_log(desk), audited("into"),
          &AccountsAPI::merge_account, run_again()},
         {"GET", "/api/links", by_log(desk), unaudited, &CredentialsAPI::list_links},

@@ -13,7 +13,7 @@
 #include "services/auction/book/auction_book.h"
 #include "services/backup/schedule/backup_place.h"
 #include "services/contract/input.h"
-#include "services/gateway/requests/account_lookup.h"
+#include "services/gateway/requests/answers.h"
 #include "services/node/auction_node.h"
 #include "services/settings/house/house_settings.h"
 #include "services/settings/house/saved_setup.h"
@@ -54,6 +54,20 @@ std::set<std::string> unset_among(const auto& names, const SetupReports& reports
         return reports.speaking_for_setting(name).source_of(name) != Environment::Source::none;
     });
     return unset;
+}
+
+// A callback for a service's answer. `then` gets the JSON of a success, and may throw HTTPError.
+std::function<void(Response)> with_object(
+    const Responder& respond, std::function<void(const nlohmann::json&, const Responder&)> then) {
+    return [respond, then = std::move(then)](Response answer) {
+        try {
+            then(object_of(std::move(answer)), respond);
+        } catch (const HTTPError& error) {
+            respond(JSONResponse::error(error));
+        } catch (const nlohmann::json::exception&) {
+            respond(gateway::unreadable_answer());
+        }
+    };
 }
 
 }  // namespace
@@ -392,7 +406,7 @@ void SetupService::change(const JSONRequest& request, const Responder& respond) 
         ServiceRequest tested = by_house("POST", "/setup/test", json_text(body));
         tested.timeout_ms = limits::response_timeout_ms;
         pass_on(own_agent_, "backup folder", std::move(tested),
-                gateway::with_object(respond, lifetime_.guard(finish)));
+                with_object(respond, lifetime_.guard(finish)));
     });
 }
 
@@ -427,7 +441,7 @@ void SetupService::save(const nlohmann::json& change, const SetupReports& report
         answer(JSONResponse(200, body));
     };
     parts_.house.change([values](OpenedSetup& house) { house.choose(values); },
-                        Responder(gateway::with_object(respond, lifetime_.guard(finish))));
+                        Responder(with_object(respond, lifetime_.guard(finish))));
 }
 
 void SetupService::save_for_trial(const SettingValues& values) {

@@ -10,9 +10,10 @@
 
 #include "common/base/json.h"
 #include "common/formats/qr_code.h"
+#include "common/http/routing/request_tasks.h"
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/credentials.h"
-#include "services/gateway/accounts/deadline.h"
+#include "services/gateway/routes/deadline.h"
 #include "tests/gateway/fake_sink.h"
 #include "tests/gateway/platform.h"
 
@@ -134,13 +135,18 @@ TEST_CASE("a guest whose answer was lost repeats the request, and is signed in")
 
 TEST_CASE("a slow check of the caller shortens the time that a change of an account may take") {
     testing::ManualScheduler scheduler;
-    std::vector<Responder> waiting;
-    const AfterCheck work = with_deadline(
-        scheduler, [&](const auto&, const Responder& respond) { waiting.push_back(respond); });
+    Deadline deadline(scheduler);
+    std::vector<Completion<Response>> waiting;
+    const auto work = [&, began_us = scheduler.now_us()](const JSONRequest&) {
+        return deadline.limit(
+            task_from<Response>([&](const auto& done) { waiting.push_back(done); }), began_us);
+    };
     scheduler.advance_ms(2'000);
     std::vector<int> statuses;
+    RequestTasks tasks(*service_logger("gateway"));
     for (int i = 0; i < 2; ++i) {
-        work(std::nullopt, Responder([&](const Response& one) { statuses.push_back(one.status); }));
+        tasks.answer({}, Responder([&](const Response& one) { statuses.push_back(one.status); }),
+                     work);
     }
     scheduler.advance_ms(gavel::limits::behind_cluster_timeout_ms - 2'001);
     waiting.at(0)(no_content());

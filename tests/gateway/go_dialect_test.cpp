@@ -238,7 +238,7 @@ TEST_CASE("an invalid answer of a service becomes 502") {
     const AccountLookup lookup(services);
     APIs apis;
     std::get<GoDialectHandler*>(apis) = &go;
-    const RouteHandler handler(go_routes(), apis, lookup, AccessMode::open);
+    const RouteHandler handler(scheduler, go_routes(), apis, lookup, AccessMode::open);
     const auto close = R"({"command":"close","auction":{"id":"7"}})";
     for (const auto* body : {"", "<html>", "[]", "{}", R"({"auction":{}})", R"({"auction":7})"}) {
         CAPTURE(body);

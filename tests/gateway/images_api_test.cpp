@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "common/http/routing/request_tasks.h"
 #include "tests/gateway/feed.h"
 #include "tests/support/fake_service_client.h"
 #include "tests/support/manual_executor.h"
@@ -24,6 +25,7 @@ struct Images {
     WritePath writes{auctions, auctions, view, {}};
     testing::ManualExecutor converter;
     ImagesAPI api{scheduler, auctions, writes, converter};
+    RequestTasks tasks{*service_logger("gateway")};
 
     std::shared_ptr<Response> ask(const std::string& method, const std::string& name = hash,
                                   const std::string& query = "") {
@@ -32,7 +34,8 @@ struct Images {
         JSONRequest request(method, "/api/images/" + name + query);
         request.add_path_parameter("sha256", std::string(name));
         const Responder respond([answer](Response response) { *answer = std::move(response); });
-        method == "DELETE" ? api.remove(request, respond) : api.read(request, respond);
+        const auto remove = [this](const JSONRequest& own) { return api.remove(own); };
+        method == "DELETE" ? tasks.answer(request, respond, remove) : api.read(request, respond);
         return answer;
     }
 };

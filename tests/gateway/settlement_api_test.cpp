@@ -3,12 +3,13 @@
 #include <doctest/doctest.h>
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "common/http/client/forwarding.h"
+#include "common/http/routing/request_tasks.h"
 #include "tests/support/fake_service_client.h"
 #include "tests/support/manual_scheduler.h"
-#include "tests/support/test_host.h"
 
 namespace gavel::gateway {
 namespace {
@@ -16,26 +17,23 @@ namespace {
 // The lots of auctions by winner; the test answers for the auction service.
 struct Settlement {
     testing::ManualScheduler scheduler;
-    testing::TestHost host{scheduler};
-    AuctionsView view{scheduler};
     testing::FakeServiceClient auctions;
     testing::FakeServiceClient names;
-    WritePath writes{auctions, auctions, view, {}};
-    AccountLookup lookup{auctions};
-    OperatorLink operator_link{{host, auctions, "", ""}};
-    AccountsAPI accounts{{host, auctions, &names, writes, lookup, operator_link}};
-    SettlementAPI api{scheduler, auctions, accounts, &names};
+    People people{auctions, &names};
+    SettlementAPI api{scheduler, auctions, people};
+    RequestTasks tasks{*service_logger("gateway")};
 
     // As the house.
-    using Member = AfterCheck (SettlementAPI::*)(const JSONRequest&);
+    using Member = Task<Response> (SettlementAPI::*)(JSONRequest, CallerCheck);
     std::shared_ptr<Response> ask(Member route, const std::string& query = "") {
         auto answer = std::make_shared<Response>();
         answer->status = 0;
         JSONRequest request("GET", "/api/settlement" + query);
         request.set_caller({.is_house = true});
-        (api.*route)(request)(CallerAccount(), Responder([answer](Response response) {
-                                  *answer = std::move(response);
-                              }));
+        const Responder respond([answer](Response response) { *answer = std::move(response); });
+        tasks.answer(request, respond, [this, route](const JSONRequest& own) {
+            return (api.*route)(own, ready(std::optional(CallerAccount())));
+        });
         return answer;
     }
     std::shared_ptr<Response> list(const std::string& query) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/json.h"
+#include "common/base/json_writer.h"
 #include "common/base/text.h"
 #include "common/http/client/forwarding.h"
 #include "services/contract/limits.h"
@@ -113,51 +114,60 @@ void AuditQueue::add(Row row) {
     } else {
         ++lost_;
     }
-    if (!std::exchange(is_sending_, true)) send_later(limits::audit_delay_ms);
+    if (!std::exchange(is_sending_, true)) tasks_.add(send_later(limits::audit_delay_ms));
 }
 
-void AuditQueue::send_later(std::int64_t delay_ms) {
-    scheduler_.call_after_ms(delay_ms, lifetime_.guard([this] { send(); }));
+Task<> AuditQueue::send_later(std::int64_t delay_ms) {
+    co_await pause_ms(scheduler_, delay_ms);
+    co_await send();
 }
 
 bool AuditQueue::flush() {
-    send();
+    tasks_.add(send());
     return waiting_.empty() && sent_rows_ == 0;
 }
 
-void AuditQueue::send() {
-    if (waiting_.empty() || sent_rows_ > 0) return;  // flush() came before the timer
-    Rows taken;
-    std::string rows;
+Task<> AuditQueue::send() {
+    if (waiting_.empty() || sent_rows_ > 0) co_return;  // flush() came before the timer
+    Rows sent;
+    std::string body = take_oldest(sent);
+    sent_rows_ = sent.size();
+    const bool has_more = !waiting_.empty();
+    const ServiceResult result =
+        co_await accounts_->call(by_house("POST", "/audit", std::move(body)));
+    // If only the answer was lost, the rows are counted twice.
+    const bool is_done = result.ok() && result.response.status < 500;
+    for (const auto& [row, requests] : sent) {
+        if (!is_done) waiting_[row] = {waiting_[row].count + requests.count, requests.place};
+    }
+    is_sending_ = !waiting_.empty();
+    sent_rows_ = 0;
+    if (is_sending_) tasks_.add(send_later(is_done && has_more ? 0 : limits::audit_delay_ms));
+}
+
+std::string AuditQueue::take_oldest(Rows& taken) {
     std::map<std::uint64_t, Rows::iterator> oldest_first;
     for (auto at = waiting_.begin(); at != waiting_.end(); ++at)
         oldest_first[at->second.place] = at;
-    for (const auto& [place, at] : oldest_first) {
-        if (rows.size() >= limits::audit_request_bytes) break;
-        const auto& [row, requests] = *taken.insert(waiting_.extract(at)).position;
-        json one{{"account", row.account ? json(*row.account) : json()},
-                 {"address", row.address},
-                 {"action", row.action},
-                 {"target", row.target},
-                 {"status", row.status},
-                 {"count", requests.count}};
-        if (!row.change.empty()) one["change"] = row.change;
-        rows += (rows.empty() ? "" : ",") + json_text(one);
-    }
-    sent_rows_ = taken.size();
-    auto go_on = [this, sent = std::move(taken),
-                  has_more = !waiting_.empty()](const ServiceResult& result) {
-        // If only the answer was lost, the rows are counted twice.
-        const bool is_done = result.ok() && result.response.status < 500;
-        for (const auto& [row, requests] : sent) {
-            if (!is_done) waiting_[row] = {waiting_[row].count + requests.count, requests.place};
+    std::string body;
+    {
+        JSONObject object(body);
+        JSONList rows = object.list("rows");
+        const std::size_t head_bytes = body.size();
+        for (const auto& [place, at] : oldest_first) {
+            if (body.size() - head_bytes >= limits::audit_request_bytes) break;
+            const auto& [row, requests] = *taken.insert(waiting_.extract(at)).position;
+            json one{{"account", row.account ? json(*row.account) : json()},
+                     {"address", row.address},
+                     {"action", row.action},
+                     {"target", row.target},
+                     {"status", row.status},
+                     {"count", requests.count}};
+            if (!row.change.empty()) one["change"] = row.change;
+            rows.next() += json_text(one);
         }
-        is_sending_ = !waiting_.empty();
-        sent_rows_ = 0;
-        if (is_sending_) send_later(is_done && has_more ? 0 : limits::audit_delay_ms);
-    };
-    accounts_->send(by_house("POST", "/audit", R"({"rows":[)" + rows + "]}"),
-                    lifetime_.guard(std::move(go_on)));
+    }
+    return body;
 }
 
 void AuditQueue::append_to(MetricsPage& page) const {

@@ -15,6 +15,7 @@
 #include "common/metrics/metrics_page.h"
 #include "common/runtime/lifetime.h"
 #include "common/runtime/scheduler.h"
+#include "common/runtime/task.h"
 #include "services/contract/account.h"
 
 namespace gavel::gateway {
@@ -66,8 +67,10 @@ class AuditQueue {
     void record(Pending& pending, const Response& answer);
     void note_address(const Row& row);
     void add(Row row);
-    void send_later(std::int64_t delay_ms);
-    void send();
+    Task<> send_later(std::int64_t delay_ms);
+    Task<> send();
+    // Moves the oldest waiting rows to `taken`, and returns the body of a request with them.
+    std::string take_oldest(Rows& taken);
 
     Scheduler& scheduler_;
     ServiceClient* const accounts_;
@@ -78,7 +81,8 @@ class AuditQueue {
     std::uint64_t lost_ = 0;     // requests that were not recorded
     // By the account's number modulo limits::max_known_addresses.
     std::vector<std::pair<AccountNumber, std::string>> last_addresses_;
-    Lifetime lifetime_;
+    Lifetime lifetime_;  // for the recorders
+    Tasks tasks_;
 };
 
 }  // namespace gavel::gateway

@@ -15,6 +15,7 @@
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/gateway/requests/account_requests.h"
+#include "services/gateway/requests/answers.h"
 #include "services/gateway/requests/attempt.h"
 
 namespace gavel::gateway {
@@ -42,18 +43,6 @@ AccountNumber browser_account(const CallerAccount& caller) {
     throw HTTPError(403, "only a browser that is signed in can make this link");
 }
 
-// Asks for the page of credentials that the client wants. `query` selects the list.
-ServiceRequest credentials_request(const JSONRequest& request, const std::string& query) {
-    constexpr std::size_t max_value_bytes = 100;  // a valid one is shorter
-    std::string target = "/credentials?level=linearizable&" + query;
-    for (const char* const name : {"limit", "after"}) {
-        if (const auto value = request.query(name)) {
-            target += '&' + form_text({{name, value->substr(0, max_value_bytes)}});
-        }
-    }
-    return following(request, "GET", target);
-}
-
 // The public form of the auction service's `list`. A node of release 0.5 ignores the page and the
 // kind, and sends all credentials without `next`.
 Response credentials_answer(const json& list, const char* name, json entries) {
@@ -71,9 +60,21 @@ std::int64_t expiry_of(const JSONRequest& request, std::int64_t now_us, std::int
 
 }  // namespace
 
+Task<json> CredentialsAPI::read_credentials(JSONRequest request, std::string query) {
+    constexpr std::size_t max_value_bytes = 100;  // a valid one is shorter
+    std::string target = "/credentials?level=linearizable&" + query;
+    for (const char* const name : {"limit", "after"}) {
+        if (const auto value = request.query(name)) {
+            target += '&' + form_text({{name, value->substr(0, max_value_bytes)}});
+        }
+    }
+    co_return object_for(request, co_await pass_on(parts_.auctions, auction_service_name,
+                                                   following(request, "GET", target)));
+}
+
 // ---- Links and tokens --------------------------------------------------------------------------
 
-void CredentialsAPI::create_link(const JSONRequest& request, const Responder& respond) {
+Task<Response> CredentialsAPI::create_link(const JSONRequest& request) {
     const json& object = request.object();
     const std::int64_t now_us = parts_.host.wall_clock_us();
     const std::int64_t lifetime_s =
@@ -86,16 +87,14 @@ void CredentialsAPI::create_link(const JSONRequest& request, const Responder& re
             "role, limit and uses are not allowed in a link to an existing account: leave them "
             "out");
     }
-    const json keeps_others = object.value("keep_others", json(false));
-    if (!keeps_others.is_boolean())
-        throw invalid_field("keep_others", "keep_others must be true or false");
-    if (!creates_accounts && keeps_others == false) credential["replaces_links"] = true;
-    send_link(request, std::move(credential), lifetime_s, "", respond);
+    const bool keeps_others = read_optional_flag(object, "keep_others");
+    if (!creates_accounts && !keeps_others) credential["replaces_links"] = true;
+    return send_link(request, std::move(credential), lifetime_s, "");
 }
 
 // `state` is passed to the page on the other device. It travels in the link's fragment, and is not
 // stored on the server.
-AfterCheck CredentialsAPI::create_device_link(const JSONRequest& request) {
+Task<Response> CredentialsAPI::create_device_link(JSONRequest request, CallerCheck check) {
     const json state = request.object().value("state", json(""));
     const std::string query = state.is_string() ? percent_encode(state.get<std::string>()) : "";
     if (!state.is_string() || query.size() > limits::max_device_state_bytes) {
@@ -103,17 +102,16 @@ AfterCheck CredentialsAPI::create_device_link(const JSONRequest& request) {
                                          std::to_string(limits::max_device_state_bytes) +
                                          " bytes in a URL");
     }
-    return [this, request, query](const auto& caller, const Responder& answer) {
-        send_link(request, {{"account", browser_account(*caller)}}, limits::device_link_seconds,
-                  "?device=" + query, answer);
-    };
+    const auto caller = co_await check;
+    const json credential{{"account", browser_account(*caller)}};
+    co_return co_await send_link(request, credential, limits::device_link_seconds,
+                                 "?device=" + query);
 }
 
-AfterCheck CredentialsAPI::create_recovery_link(const JSONRequest& request) {
-    return [this, request](const auto& caller, const Responder& answer) {
-        send_link(request, {{"account", browser_account(*caller)}, {"replaces_links", true}},
-                  limits::max_token_seconds, "?recovery=1", answer);
-    };
+Task<Response> CredentialsAPI::create_recovery_link(JSONRequest request, CallerCheck check) {
+    const auto caller = co_await check;
+    const json credential{{"account", browser_account(*caller)}, {"replaces_links", true}};
+    co_return co_await send_link(request, credential, limits::max_token_seconds, "?recovery=1");
 }
 
 void CredentialsAPI::check_link(const JSONRequest& request, const Responder& respond) {
@@ -126,75 +124,65 @@ void CredentialsAPI::check_link(const JSONRequest& request, const Responder& res
     pass_on(parts_.auctions, auction_service_name, std::move(asked), respond);
 }
 
-void CredentialsAPI::send_link(const JSONRequest& request, json credential, std::int64_t lifetime_s,
-                               const std::string& query, const Responder& respond) {
+Task<Response> CredentialsAPI::send_link(JSONRequest request, json credential,
+                                         std::int64_t lifetime_s, std::string query) {
     const std::string secret = secret_for(parts_.host, request);
-    const std::int64_t now_us = parts_.host.wall_clock_us();
+    const std::int64_t expires_at = expiry_of(request, parts_.host.wall_clock_us(), lifetime_s);
     credential.update(
         {{"sha256", sha256_text(secret)}, {"kind", "link"}, {"lifetime_s", lifetime_s}});
-    const auto finish = [link = link_with(secret, parts_.public_url) + query,
-                         expires_at = expiry_of(request, now_us, lifetime_s)](
-                            const json& made, const Responder& answer) {
-        answer(JSONResponse(201, {{"id", made.at("id")},
-                                  {"link", link},
-                                  {"qr", qr_code(link)},
-                                  {"expires_at", expires_at}}));
-    };
-    parts_.writes.send(keyed_step(request, "POST", "/credentials", json_text(credential)),
-                       with_object(respond, finish));
+    const ServiceRequest creation =
+        keyed_step(request, "POST", "/credentials", json_text(credential));
+    const json made = object_for(request, co_await parts_.writes.call(creation));
+    const std::string link = link_with(secret, parts_.public_url) + query;
+    co_return JSONResponse(
+        201,
+        {{"id", made.at("id")}, {"link", link}, {"qr", qr_code(link)}, {"expires_at", expires_at}});
 }
 
-void CredentialsAPI::list_links(const JSONRequest& request, const Responder& respond) {
-    const auto finish = [](const json& list, const Responder& answer) {
-        json links = json::array();
-        for (const auto& credential : list.at("credentials")) {
-            links.push_back(members(credential, {"id", "created_at", "expires_at", "uses", "role",
-                                                 "limit", "maker", "account"}));
-        }
-        answer(credentials_answer(list, "links", std::move(links)));
-    };
-    pass_on(parts_.auctions, auction_service_name,
-            credentials_request(request, "account=" + std::to_string(house_account)),
-            with_object(respond, finish));
+Task<Response> CredentialsAPI::list_links(JSONRequest request) {
+    const json list =
+        co_await read_credentials(request, "account=" + std::to_string(house_account));
+    json links = json::array();
+    for (const auto& credential : list.at("credentials")) {
+        links.push_back(members(credential, {"id", "created_at", "expires_at", "uses", "role",
+                                             "limit", "maker", "account"}));
+    }
+    co_return credentials_answer(list, "links", std::move(links));
 }
 
 void CredentialsAPI::delete_link(const JSONRequest& request, const Responder& respond) {
     revoke(request, request.path_parameter("link_id"), respond);
 }
 
-void CredentialsAPI::list_tokens(const JSONRequest& request, const Responder& respond) {
-    const auto finish = [](const json& list, const Responder& answer) {
-        json tokens = json::array();
-        for (const auto& credential : list.at("credentials")) {
-            if (credential.at("kind") != "token") continue;
-            tokens.push_back(members(credential, {"id", "created_at", "expires_at"}));
-        }
-        answer(credentials_answer(list, "tokens", std::move(tokens)));
-    };
-    pass_on(parts_.auctions, auction_service_name, credentials_request(request, "kind=token"),
-            with_object(respond, finish));
+Task<Response> CredentialsAPI::list_tokens(JSONRequest request) {
+    const json list = co_await read_credentials(request, "kind=token");
+    json tokens = json::array();
+    for (const auto& credential : list.at("credentials")) {
+        if (credential.at("kind") != "token") continue;
+        tokens.push_back(members(credential, {"id", "created_at", "expires_at"}));
+    }
+    co_return credentials_answer(list, "tokens", std::move(tokens));
 }
 
-AfterCheck CredentialsAPI::create_token(const JSONRequest& request) {
+Task<Response> CredentialsAPI::create_token(JSONRequest request, CallerCheck check) {
     const std::int64_t now_us = parts_.host.wall_clock_us();
     const std::int64_t lifetime_s =
         read_lifetime(request, now_us, limits::token_seconds, limits::max_token_seconds);
-    return [this, request, now_us, lifetime_s](const auto& caller, const Responder& answer) {
-        const std::string token = std::string(token_prefix) + secret_for(parts_.host, request);
-        const json credential{{"sha256", sha256_text(token)},
-                              {"kind", "token"},
-                              {"account", caller->number},
-                              {"lifetime_s", lifetime_s}};
-        const auto finish = [token, expires_at = expiry_of(request, now_us, lifetime_s)](
-                                const json& made, const Responder& next) {
-            Response created = JSONResponse(
-                201, {{"id", made.at("id")}, {"token", token}, {"expires_at", expires_at}});
-            created.headers.set("Location", "/tokens/" + made.at("id").get<std::string>());
-            next(std::move(created));
-        };
-        parts_.writes.send(keyed_step(request, "POST", "/credentials", json_text(credential)),
-                           with_object(answer, finish));
-    };
+    const auto caller = co_await check;
+    const std::string token = std::string(token_prefix) + secret_for(parts_.host, request);
+    const json credential{{"sha256", sha256_text(token)},
+                          {"kind", "token"},
+                          {"account", caller->number},
+                          {"lifetime_s", lifetime_s}};
+    const ServiceRequest creation =
+        keyed_step(request, "POST", "/credentials", json_text(credential));
+    const json made = object_for(request, co_await parts_.writes.call(creation));
+    const std::string id = made.at("id");
+    Response created = JSONResponse(
+        201,
+        {{"id", id}, {"token", token}, {"expires_at", expiry_of(request, now_us, lifetime_s)}});
+    created.headers.set("Location", "/tokens/" + id);
+    co_return created;
 }
 
 void CredentialsAPI::delete_token(const JSONRequest& request, const Responder& respond) {
@@ -208,56 +196,46 @@ void CredentialsAPI::revoke(const JSONRequest& request, std::string_view credent
 
 // ---- Sessions ----------------------------------------------------------------------------------
 
-void CredentialsAPI::list_sessions(const JSONRequest& request, const Responder& respond) {
+Task<Response> CredentialsAPI::list_sessions(JSONRequest request) {
     std::string query = "kind=cookie";
     if (const auto account = read_account_query(request)) {
         query += "&account=" + std::to_string(*account);
     }
+    const json list = co_await read_credentials(request, query);
     const auto& own = request.caller().credential;
-    const auto finish = [current = own ? id_of(*own) : ""](const json& list,
-                                                           const Responder& answer) {
-        json sessions = json::array();
-        for (const auto& credential : list.at("credentials")) {
-            if (credential.at("kind") != "cookie") continue;
-            sessions.push_back(members(credential, {"id", "created_at", "expires_at"}));
-            sessions.back()["is_current"] = credential.at("id") == current;
-        }
-        answer(credentials_answer(list, "sessions", std::move(sessions)));
-    };
-    pass_on(parts_.auctions, auction_service_name, credentials_request(request, query),
-            with_object(respond, finish));
+    const std::string current = own ? id_of(*own) : "";
+    json sessions = json::array();
+    for (const auto& credential : list.at("credentials")) {
+        if (credential.at("kind") != "cookie") continue;
+        sessions.push_back(members(credential, {"id", "created_at", "expires_at"}));
+        sessions.back()["is_current"] = credential.at("id") == current;
+    }
+    co_return credentials_answer(list, "sessions", std::move(sessions));
 }
 
 void CredentialsAPI::end_session(const JSONRequest& request, const Responder& respond) {
     revoke(request, request.path_parameter("session_id"), respond);
 }
 
-void CredentialsAPI::sign_out(const JSONRequest& request, const Responder& respond) {
-    const json everywhere = request.object().value("everywhere", json(false));
-    if (!everywhere.is_boolean())
-        throw invalid_field("everywhere", "everywhere must be true or false");
-    const Responder answer([cookie = delete_cookie(parts_.public_url), respond](Response revoked) {
-        // An invalid credential needs no revocation.
-        const bool is_done = revoked.status < 300 || revoked.status == 401 || revoked.status == 404;
-        Response response = no_content();
-        name_account(revoked.headers, response.headers);
-        if (!is_done) response = std::move(revoked);
-        response.headers.set("Set-Cookie", cookie);
-        respond(std::move(response));
-    });
-    const auto& credential = request.caller().credential;
-    if (!credential) return answer({});
-    if (everywhere == false) {
-        parts_.writes.send(following(request, "DELETE", credential_path(id_of(*credential))),
-                           answer);
-        return;
+Task<Response> CredentialsAPI::sign_out(JSONRequest request) {
+    const bool is_everywhere = read_optional_flag(request.object(), "everywhere");
+    request.set_response_header("Set-Cookie", delete_cookie(parts_.public_url));
+    if (!request.caller().credential) co_return no_content();
+    Response revoked = co_await or_refusal(revoke_own(request, is_everywhere));
+    // An invalid credential needs no revocation.
+    if (revoked.status >= 300 && revoked.status != 401 && revoked.status != 404) co_return revoked;
+    Response response = no_content();
+    name_account(revoked.headers, response.headers);
+    co_return response;
+}
+
+Task<Response> CredentialsAPI::revoke_own(JSONRequest request, bool is_everywhere) {
+    std::string path = credential_path(id_of(*request.caller().credential));
+    if (is_everywhere) {
+        const auto caller = co_await parts_.lookup.find(request);
+        path = account_path(caller->number) + "/credentials";
     }
-    parts_.lookup.find(
-        request, answer,
-        lifetime_.guard([this, request](const auto& caller, const Responder& named) {
-            parts_.writes.send(
-                following(request, "DELETE", account_path(caller->number) + "/credentials"), named);
-        }));
+    co_return co_await parts_.writes.call(following(request, "DELETE", path));
 }
 
 void CredentialsAPI::sign_account_out(const JSONRequest& request, const Responder& respond) {

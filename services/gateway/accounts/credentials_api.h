@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -7,7 +8,7 @@
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/gateway/backend/write_path.h"
 #include "services/gateway/requests/account_lookup.h"
 
@@ -27,34 +28,37 @@ class CredentialsAPI {
 
     explicit CredentialsAPI(Parts parts) : parts_(std::move(parts)) {}
 
-    void list_links(const JSONRequest& request, const Responder& respond);
-    void create_link(const JSONRequest& request, const Responder& respond);
+    Task<Response> list_links(JSONRequest request);
+    Task<Response> create_link(const JSONRequest& request);
     void delete_link(const JSONRequest& request, const Responder& respond);
     // Reports whether a link, other than a mailed one, still works. Does not use the link up.
     void check_link(const JSONRequest& request, const Responder& respond);
     // Links to the caller's own account: for a second device, and for an operator to print.
-    AfterCheck create_device_link(const JSONRequest& request);
-    AfterCheck create_recovery_link(const JSONRequest& request);
+    Task<Response> create_device_link(JSONRequest request, CallerCheck check);
+    Task<Response> create_recovery_link(JSONRequest request, CallerCheck check);
 
-    void list_tokens(const JSONRequest& request, const Responder& respond);
-    AfterCheck create_token(const JSONRequest& request);
+    Task<Response> list_tokens(JSONRequest request);
+    Task<Response> create_token(JSONRequest request, CallerCheck check);
     void delete_token(const JSONRequest& request, const Responder& respond);
 
-    void list_sessions(const JSONRequest& request, const Responder& respond);
+    Task<Response> list_sessions(JSONRequest request);
     void end_session(const JSONRequest& request, const Responder& respond);
-    void sign_out(const JSONRequest& request, const Responder& respond);
+    Task<Response> sign_out(JSONRequest request);
     // Ends all sessions, links and tokens of the account.
     void sign_account_out(const JSONRequest& request, const Responder& respond);
 
   private:
     // `credential` lacks its secret; `query` follows the secret in the link.
-    void send_link(const JSONRequest& request, nlohmann::json credential, std::int64_t lifetime_s,
-                   const std::string& query, const Responder& respond);
+    Task<Response> send_link(JSONRequest request, nlohmann::json credential,
+                             std::int64_t lifetime_s, std::string query);
+    // The page of credentials that the client wants. `query` selects the list.
+    Task<nlohmann::json> read_credentials(JSONRequest request, std::string query);
+    // Revokes the caller's credential, or all those of its account.
+    Task<Response> revoke_own(JSONRequest request, bool is_everywhere);
     void revoke(const JSONRequest& request, std::string_view credential_id,
                 const Responder& respond);
 
     const Parts parts_;
-    Lifetime lifetime_;
 };
 
 }  // namespace gavel::gateway

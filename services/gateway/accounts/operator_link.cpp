@@ -1,6 +1,8 @@
 #include "services/gateway/accounts/operator_link.h"
 
 #include <algorithm>
+#include <cstdint>
+#include <optional>
 
 #include "common/base/crypto.h"
 #include "common/base/json.h"
@@ -26,20 +28,46 @@ bool is_operator(const json& account) {
 
 }  // namespace
 
-void OperatorLink::search(std::uint64_t after) {
-    const std::string target = "/accounts?level=linearizable&after=" + std::to_string(after) +
-                               "&limit=" + std::to_string(limits::max_account_page);
-    ask(by_house("GET", target), [this](const json& page) {
+Task<> OperatorLink::run() {
+    std::optional<Offer> made;
+    while (!made) {
+        try {
+            const json account = co_await find_operator();
+            Task<Offer> link = account.is_null() ? make_first_link() : make_link_to(account);
+            made = co_await link;
+        } catch (const HTTPError& error) {
+            if (error.status() == 401) {
+                made = Offer{"cannot sign in until all services have the same CLUSTER_TOKEN"};
+            }
+        } catch (const json::exception&) {
+            service_logger("gavel")->error(
+                "no link for an operator, since the auction service answers {}", last_status_);
+            co_return;
+        }
+        if (!made) co_await pause_ms(options_.host.loop(), search_again_ms);
+    }
+    co_await pause_ms(options_.host.loop(), last_lines_ms);
+    for (const auto& line : options_.start_lines) service_logger("gavel")->info("{}", line);
+    service_logger("gavel")->info("operator: {}", made->line);
+    if (options_.announce) options_.announce(made->secret);
+}
+
+Task<json> OperatorLink::find_operator() {
+    std::uint64_t after = 0;
+    while (true) {
+        const std::string target = "/accounts?level=linearizable&after=" + std::to_string(after) +
+                                   "&limit=" + std::to_string(limits::max_account_page);
+        const json page = co_await ask(by_house("GET", target));
         const json& accounts = page.at("accounts");
         const json& next = page.at("next");
         const auto first = std::find_if(accounts.begin(), accounts.end(), is_operator);
-        if (first != accounts.end()) return make_for(first->at("number"));
-        if (next.is_null()) return make();
-        search(next.get<std::uint64_t>());
-    });
+        if (first != accounts.end()) co_return first->at("number");
+        if (next.is_null()) co_return json();
+        next.get_to(after);
+    }
 }
 
-void OperatorLink::make() {
+Task<OperatorLink::Offer> OperatorLink::make_first_link() {
     const std::string secret = new_secret(options_.host);
     const json credential{{"sha256", sha256_text(secret)},
                           {"kind", "link"},
@@ -47,61 +75,37 @@ void OperatorLink::make() {
                           {"limit", nullptr},
                           {"uses", 1},
                           {"lifetime_s", limits::link_seconds}};
-    ask(by_house("POST", "/credentials", json_text(credential)), [this, secret](const json&) {
-        const std::string link =
-            options_.cluster_secret.empty()
-                ? link_with(secret, options_.public_url)
-                : setup_link_with(secret, options_.public_url, options_.cluster_secret);
-        end_start(link + " (works once, within an hour)", secret);
-        if (options_.path.empty()) return;
-        try {
-            options_.host.write_private_file(options_.path, link + '\n');
-        } catch (const std::exception& error) {
-            service_logger("gavel")->warn("the link is only in this log: {}", error.what());
-        }
-    });
+    co_await ask(by_house("POST", "/credentials", json_text(credential)));
+    const std::string link =
+        options_.cluster_secret.empty()
+            ? link_with(secret, options_.public_url)
+            : setup_link_with(secret, options_.public_url, options_.cluster_secret);
+    try {
+        if (!options_.path.empty()) options_.host.write_private_file(options_.path, link + '\n');
+    } catch (const std::exception& error) {
+        service_logger("gavel")->warn("the link is only in this log: {}", error.what());
+    }
+    co_return Offer{link + " (works once, within an hour)", secret};
 }
 
-void OperatorLink::make_for(const json& account) {
+Task<OperatorLink::Offer> OperatorLink::make_link_to(json account) {
     constexpr const char* line = "has an account; `gavel link` prints a link for a new one";
-    if (!options_.announce) return end_start(line, "");
+    if (!options_.announce) co_return Offer{line};
     const std::string secret = new_secret(options_.host);
     const json credential{{"sha256", sha256_text(secret)},
                           {"kind", "link"},
                           {"account", account},
                           {"lifetime_s", limits::link_seconds}};
-    ask(by_house("POST", "/credentials", json_text(credential)),
-        [this, secret](const json& made) { end_start(line, made.contains("id") ? secret : ""); });
+    const json made = co_await ask(by_house("POST", "/credentials", json_text(credential)));
+    co_return Offer{line, made.contains("id") ? secret : ""};
 }
 
-void OperatorLink::end_start(const std::string& for_operator, const std::string& secret) const {
-    const auto print = [this, for_operator, secret] {
-        for (const auto& line : options_.start_lines) service_logger("gavel")->info("{}", line);
-        service_logger("gavel")->info("operator: {}", for_operator);
-        if (options_.announce) options_.announce(secret);
-    };
-    options_.host.loop().call_after_ms(last_lines_ms, lifetime_.guard(print));
-}
-
-void OperatorLink::ask(ServiceRequest request, std::function<void(const json&)> then) {
-    options_.auctions.send(std::move(request), lifetime_.guard([this, then = std::move(then)](
-                                                                   const ServiceResult& result) {
-        if (!result.ok() || result.response.status >= 500) {
-            options_.host.loop().call_after_ms(search_again_ms,
-                                               lifetime_.guard([this] { offer(); }));
-            return;
-        }
-        if (result.response.status == 401) {
-            return end_start("cannot sign in until all services have the same CLUSTER_TOKEN", "");
-        }
-        try {
-            then(parse_json(result.response.body));
-        } catch (const json::exception&) {
-            service_logger("gavel")->error(
-                "no link for an operator, since the auction service answers {}",
-                result.response.status);
-        }
-    }));
+Task<json> OperatorLink::ask(ServiceRequest request) {
+    ServiceResult result = co_await options_.auctions.call(std::move(request));
+    if (!result.ok()) throw HTTPError(503, "the auction service is not available");
+    last_status_ = result.response.status;
+    if (last_status_ >= 500 || last_status_ == 401) throw HTTPError(std::move(result.response));
+    co_return parse_json(result.response.body);
 }
 
 void OperatorLink::note_used(std::string_view secret) const {

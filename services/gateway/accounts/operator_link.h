@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
@@ -10,7 +9,7 @@
 
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 
 namespace gavel::gateway {
 
@@ -37,22 +36,27 @@ class OperatorLink {
 
     // Searches for an operator, and makes the link if there is none. Tries again while the auction
     // service is not available.
-    void offer() { search(0); }
+    void offer() { tasks_.add(run()); }
     // Removes the file if it has this secret, which was used.
     void note_used(std::string_view secret) const;
 
   private:
-    // Continues behind this account.
-    void search(std::uint64_t after);
-    void make();
-    void make_for(const nlohmann::json& account);
-    void end_start(const std::string& for_operator, const std::string& secret) const;
-    // Sends the request, and passes the JSON object of the answer on. If the service
-    // is not available, offer() starts again.
-    void ask(ServiceRequest request, std::function<void(const nlohmann::json&)> then);
+    struct Offer {
+        std::string line;         // for the operator
+        std::string secret = {};  // for Options::announce
+    };
+
+    Task<> run();
+    // The number of the first operator's account, or null.
+    Task<nlohmann::json> find_operator();
+    Task<Offer> make_first_link();
+    Task<Offer> make_link_to(nlohmann::json account);
+    // The JSON of the answer. Throws HTTPError if the service is not available, or answers 401.
+    Task<nlohmann::json> ask(ServiceRequest request);
 
     const Options options_;
-    Lifetime lifetime_;
+    int last_status_ = 0;  // of the auction service
+    Tasks tasks_;
 };
 
 }  // namespace gavel::gateway

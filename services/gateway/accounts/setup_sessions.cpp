@@ -19,7 +19,6 @@ constexpr std::int64_t move_again_ms = 1'000;
 
 }  // namespace
 
-// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
 void SetupSessions::start() {
     if (parts_.cluster_secret.empty()) return;
     try {
@@ -27,32 +26,27 @@ void SetupSessions::start() {
     } catch (const std::runtime_error& error) {
         service_logger("gavel")->warn("earlier setup sessions have ended: {}", error.what());
     }
-    move_next();
+    tasks_.add(move_waiting());
 }
 
 bool SetupSessions::begin_with(std::string_view link) const {
     return is_setup_link(link, parts_.cluster_secret) || is_setup_link(link, parts_.other_secret);
 }
 
-void SetupSessions::add(std::string_view cookie_secret, std::function<void()> then) {
+Task<> SetupSessions::add(std::string cookie_secret) {
     const std::string sha256 = sha256_text(cookie_secret);
-    store(sha256, [this, sha256, then = std::move(then)](bool is_stored) {
-        if (!is_stored) {
-            const std::string lines = sha256 + '\n' + waiting_;
-            set_waiting(lines.substr(0, most_waiting_sessions * session_line_bytes));
-            if (!is_moving_) move_next();
-        }
-        then();
-    });
+    const bool is_stored = co_await store(sha256);
+    if (is_stored) co_return;
+    const std::string lines = sha256 + '\n' + waiting_;
+    set_waiting(lines.substr(0, most_waiting_sessions * session_line_bytes));
+    if (!is_moving_) tasks_.add(move_waiting());
 }
 
-void SetupSessions::store(const std::string& sha256, std::function<void(bool)> then) {
+Task<bool> SetupSessions::store(std::string sha256) {
     ServiceRequest request = by_house("PUT", sessions_path + sha256);
     request.idempotent = true;
-    parts_.auctions.send(std::move(request),
-                         lifetime_.guard([then = std::move(then)](const ServiceResult& result) {
-                             then(result.ok() && result.response.status == 204);
-                         }));
+    const ServiceResult result = co_await parts_.auctions.call(std::move(request));
+    co_return result.ok() && result.response.status == 204;
 }
 
 // If the file cannot be written, the sessions stay in memory. Otherwise a full disk would lock the
@@ -68,33 +62,31 @@ void SetupSessions::set_waiting(std::string lines) {
     }
 }
 
-void SetupSessions::move_next() {
-    const std::string sha256 = waiting_.substr(0, session_line_bytes - 1);
-    is_moving_ = digest_from_hex(sha256).has_value();
-    if (!is_moving_) return;
-    store(sha256, [this, sha256](bool is_stored) {
+Task<> SetupSessions::move_waiting() {
+    while (true) {
+        const std::string sha256 = waiting_.substr(0, session_line_bytes - 1);
+        is_moving_ = digest_from_hex(sha256).has_value();
+        if (!is_moving_) co_return;
+        const bool is_stored = co_await store(sha256);
         if (const auto at = waiting_.find(sha256); is_stored && at != std::string::npos) {
             set_waiting(std::string(waiting_).erase(at, session_line_bytes));
         }
-        parts_.host.loop().call_after_ms(is_stored ? 0 : move_again_ms,
-                                         lifetime_.guard([this] { move_next(); }));
-    });
+        const std::int64_t delay_ms = is_stored ? 0 : move_again_ms;
+        co_await pause_ms(parts_.host.loop(), delay_ms);
+    }
 }
-// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
-void SetupSessions::find(const JSONRequest& request, const Responder& respond,
-                         std::function<void(bool)> then) const {
+Task<bool> SetupSessions::has(JSONRequest request) const {
     const Caller& caller = request.caller();
-    if (!caller.credential || caller.is_house || parts_.cluster_secret.empty()) return then(false);
+    if (!caller.credential || caller.is_house || parts_.cluster_secret.empty()) co_return false;
     const std::string sha256 = to_hex(bytes_of(*caller.credential));
-    if (waiting_.find(sha256) != std::string::npos) return then(true);
+    if (waiting_.find(sha256) != std::string::npos) co_return true;
     // A leader of release 0.5 responds with 404.
-    pass_on(parts_.auctions, "auction service", following(request, "GET", sessions_path + sha256),
-            lifetime_.guard([respond, then = std::move(then)](Response answer) {
-                if (answer.status >= 500) return respond(std::move(answer));
-                const nlohmann::json found = try_parse_json(answer.body);
-                then(found.is_object() && found.value("is_setup_session", false));
-            }));
+    Response answer = co_await pass_on(parts_.auctions, "auction service",
+                                       following(request, "GET", sessions_path + sha256));
+    if (answer.status >= 500) throw HTTPError(std::move(answer));
+    const nlohmann::json found = try_parse_json(answer.body);
+    co_return found.is_object() && found.value("is_setup_session", false);
 }
 
 }  // namespace gavel::gateway

@@ -1,13 +1,13 @@
 #pragma once
 
-#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "common/host/host.h"
+#include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 
 namespace gavel::gateway {
 
@@ -34,21 +34,21 @@ class SetupSessions {
     // Moves the sessions of the file to the log.
     void start();
     bool begin_with(std::string_view link) const;
-    void add(std::string_view cookie_secret, std::function<void()> then);
-    // Finds out whether the caller has such a session, but not whether it is still valid. If the
-    // auction service fails, it responds instead of calling `then`.
-    void find(const JSONRequest& request, const Responder& respond,
-              std::function<void(bool is_setup_session)> then) const;
+    Task<> add(std::string cookie_secret);
+    // Whether the caller has such a session, but not whether it is still valid. Throws HTTPError if
+    // the auction service fails.
+    Task<bool> has(JSONRequest request) const;
 
   private:
-    void store(const std::string& sha256, std::function<void(bool is_stored)> then);
+    // True if the log has the session.
+    Task<bool> store(std::string sha256);
     void set_waiting(std::string lines);
-    void move_next();
+    Task<> move_waiting();
 
     const Parts parts_;
     std::string waiting_;  // the lines of the file
     bool is_moving_ = false;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::gateway

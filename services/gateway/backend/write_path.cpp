@@ -133,6 +133,10 @@ void WritePath::send_body(const JSONRequest& request, std::string path, std::uin
          std::move(callback));
 }
 
+Task<Response> WritePath::call(ServiceRequest request) {
+    return task_from<Response>([&](const auto& done) { send(std::move(request), done); });
+}
+
 void WritePath::send(const Target& target, const JSONRequest& request, std::uint64_t auction_id,
                      std::string&& path, std::string&& body, Callback callback) {
     ServiceRequest outgoing = forwarded(request, std::move(path), std::move(body));

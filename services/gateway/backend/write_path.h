@@ -12,6 +12,7 @@
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
 #include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/contract/input.h"
 #include "services/gateway/backend/auctions_view.h"
 
@@ -81,6 +82,8 @@ class WritePath {
     void send(ServiceRequest request, Callback callback) {
         transmit(auctions_, std::move(request), std::nullopt, std::move(callback));
     }
+    // The same as a task.
+    Task<Response> call(ServiceRequest request);
 
     std::uint64_t acknowledged_index() const { return acknowledged_index_; }
     // The auction service has another log, in which the index means nothing.

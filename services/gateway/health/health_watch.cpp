@@ -31,43 +31,36 @@ HealthWatch::HealthWatch(Parts parts)
       providers_probe_(parts_.host.loop(), limits::probe_timeout_ms,
                        [this] { return providers(); }) {}
 
-void HealthWatch::keep_watching() {
-    parts_.host.loop().call_after_ms(limits::health_watch_ms, lifetime_.guard([this] {
-        read([this](const Verdict&) { keep_watching(); });
-    }));
+Task<> HealthWatch::watch() {
+    while (true) {
+        co_await pause_ms(parts_.host.loop(), limits::health_watch_ms);
+        co_await read();
+    }
 }
 
-void HealthWatch::read(std::function<void(const Verdict&)> callback) {
-    if (verdict_ && parts_.host.loop().now_us() < fresh_until_us_) return callback(*verdict_);
-    waiting_.push_back(std::move(callback));
-    if (waiting_.size() == 1) begin_round();
-}
-
-void HealthWatch::begin_round() {
-    open_probes_ = 3;
-    parts_.cluster.probe(lifetime_.guard([this] {
-        parts_.cluster.add_facts(facts_);
-        finish_probe();
-    }));
-    parts_.status.probe(lifetime_.guard([this](std::vector<HealthFacts::Service> services) {
-        note_services(std::move(services));
-        finish_probe();
-    }));
-    processes_probe_.read([this](const Answers& answers) {
-        note_coordinators_and_setup(answers);
-        finish_probe();
+Task<Verdict> HealthWatch::read() {
+    if (verdict_ && parts_.host.loop().now_us() < fresh_until_us_) return ready(*verdict_);
+    return task_from<Verdict>([this](const Completion<Verdict>& done) {
+        waiting_.push_back(done);
+        if (waiting_.size() == 1) tasks_.add(run_round());
     });
 }
 
-void HealthWatch::finish_probe() {
-    if (--open_probes_ > 0) return;
-    providers_probe_.read([this](const Answers& answers) {
-        note_providers(answers);
-        finish_round();
-    });
+Task<> HealthWatch::run_round() {
+    const auto nodes = parts_.cluster.probe();
+    const auto services = parts_.status.probe();
+    const auto processes = processes_probe_.read();
+    note_services(co_await services);
+    note_coordinators_and_setup(co_await processes);
+    co_await nodes;
+    parts_.cluster.add_facts(facts_);
+
+    note_providers(co_await providers_probe_.read());
+    decide();
+    for (const auto& done : std::exchange(waiting_, {})) done(*verdict_);
 }
 
-void HealthWatch::finish_round() {
+void HealthWatch::decide() {
     verdict_ = decide_health(facts_);
     const std::int64_t now_s = parts_.host.wall_clock_us() / 1'000'000;
     events_.note_problems(verdict_->problems, now_s);
@@ -77,7 +70,6 @@ void HealthWatch::finish_round() {
         events_.note_leader(leader->id, leader->term, is_earlier ? leader->elected_s : now_s);
     }
     fresh_until_us_ = parts_.host.loop().now_us() + limits::probe_keep_ms * 1000;
-    for (const auto& callback : std::exchange(waiting_, {})) callback(*verdict_);
 }
 
 void HealthWatch::note_services(std::vector<HealthFacts::Service> services) {

@@ -10,7 +10,7 @@
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
 #include "common/metrics/metrics_page.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/gateway/health/health_events.h"
 #include "services/gateway/health/status.h"
 #include "services/gateway/health/verdict.h"
@@ -41,24 +41,24 @@ class HealthWatch {
     explicit HealthWatch(Parts parts);
 
     // Also runs rounds while nobody asks, for the metric and the events.
-    void keep_watching();
-    // Calls back with a current verdict, perhaps before it returns.
-    void read(std::function<void(const Verdict&)> callback);
-    // The body of GET /api/cluster. REQUIRES: a callback of read() is running
+    void keep_watching() { tasks_.add(watch()); }
+    // A current verdict.
+    Task<Verdict> read();
+    // The body of GET /api/cluster. REQUIRES: the caller has not suspended since it awaited read()
     nlohmann::json describe(Reader reader) const;
     void append_to(MetricsPage& page) const;
 
   private:
     using Answers = std::vector<SharedProbe::Answer>;
 
-    void begin_round();
+    Task<> watch();
+    Task<> run_round();
     void note_services(std::vector<HealthFacts::Service> services);
     std::vector<SharedProbe::Target> coordinators_and_setup() const;
     void note_coordinators_and_setup(const Answers& answers);
     std::vector<SharedProbe::Target> providers() const;
     void note_providers(const Answers& answers);
-    void finish_probe();
-    void finish_round();
+    void decide();
 
     const Parts parts_;
     SharedProbe processes_probe_;
@@ -67,10 +67,9 @@ class HealthWatch {
     std::optional<bool> backup_service_answers_;  // nothing: none is configured
     std::optional<Verdict> verdict_;              // nothing until the first round has ended
     HealthEvents events_;
-    int open_probes_ = 0;  // of the first step
     std::int64_t fresh_until_us_ = 0;
-    std::vector<std::function<void(const Verdict&)>> waiting_;  // empty between rounds
-    Lifetime lifetime_;
+    std::vector<Completion<Verdict>> waiting_;  // empty between rounds
+    Tasks tasks_;
 };
 
 }  // namespace gavel::gateway

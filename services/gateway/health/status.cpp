@@ -134,41 +134,36 @@ json SharedProbe::Answer::object() const {
 }
 
 void SharedProbe::read(Callback callback) {
-    if (under_way_ == 0 && scheduler_.now_us() < fresh_until_us_) {
-        callback(answers_);
-        return;
-    }
+    if (waiting_.empty() && scheduler_.now_us() < fresh_until_us_) return callback(answers_);
     waiting_.push_back(std::move(callback));
-    if (under_way_ > 0) return;
-    const auto targets = targets_();
-    answers_.assign(targets.size(), {});
-    sent_us_ = scheduler_.now_us();
-    // Includes one for this loop, since an answer may come before send() returns.
-    under_way_ = targets.size() + 1;
-    for (std::size_t i = 0; i < targets.size(); ++i) send(targets[i], i);
-    finish_one();
+    if (waiting_.size() == 1) tasks_.add(run_round());
 }
 
-void SharedProbe::send(const Target& target, std::size_t number) {
-    if (target.client == nullptr) {
-        finish_one();
-        return;
-    }
+Task<std::vector<SharedProbe::Answer>> SharedProbe::read() {
+    return task_from<std::vector<Answer>>([this](const auto& done) { read(done); });
+}
+
+Task<> SharedProbe::run_round() {
+    const std::vector<Target> targets = targets_();
+    const std::int64_t began_us = scheduler_.now_us();
+    std::vector<Task<Answer>> under_way;
+    for (const Target& target : targets) under_way.push_back(ask(target, began_us));
+    std::vector<Answer> answers;
+    for (const Task<Answer>& answer : under_way) answers.push_back(co_await answer);
+    answers_ = std::move(answers);
+    fresh_until_us_ = scheduler_.now_us() + limits::probe_keep_ms * 1000;
+    for (const auto& callback : std::exchange(waiting_, {})) callback(answers_);
+}
+
+Task<SharedProbe::Answer> SharedProbe::ask(Target target, std::int64_t began_us) {
+    if (target.client == nullptr) co_return Answer();
     ServiceRequest request{"GET", target.path};
     request.timeout_ms = timeout_ms_;
     request.idempotent = true;
     request.caller.is_house = target.is_by_house;
-    target.client->send(std::move(request), lifetime_.guard([this, number](ServiceResult result) {
-        answers_[number] = {true, result.ok() ? result.response.status : 0,
-                            std::move(result.response.body), scheduler_.now_us() - sent_us_};
-        finish_one();
-    }));
-}
-
-void SharedProbe::finish_one() {
-    if (--under_way_ > 0) return;
-    fresh_until_us_ = scheduler_.now_us() + limits::probe_keep_ms * 1000;
-    for (const auto& callback : std::exchange(waiting_, {})) callback(answers_);
+    ServiceResult result = co_await target.client->call(std::move(request));
+    co_return Answer{true, result.ok() ? result.response.status : 0,
+                     std::move(result.response.body), scheduler_.now_us() - began_us};
 }
 
 ClusterStatus::ClusterStatus(Scheduler& scheduler, ServiceClient& auctions, Nodes nodes,
@@ -188,12 +183,9 @@ ClusterStatus::ClusterStatus(Scheduler& scheduler, ServiceClient& auctions, Node
           return targets;
       }) {}
 
-void ClusterStatus::probe(Runnable then) {
-    probe_.read([this, then = std::move(then)](const auto& answers) {
-        answers_ = answers;
-        if (!nodes_.empty()) forget_other_clusters(answers_);
-        then();
-    });
+Task<> ClusterStatus::probe() {
+    answers_ = co_await probe_.read();
+    if (!nodes_.empty()) forget_other_clusters(answers_);
 }
 
 void ClusterStatus::add_facts(HealthFacts& facts) {
@@ -313,18 +305,17 @@ void GatewayStatus::note_found_services(const std::vector<SharedProbe::Answer>& 
     }
 }
 
-void GatewayStatus::probe(std::function<void(std::vector<HealthFacts::Service>)> then) {
-    probe_.read([this, then = std::move(then)](const std::vector<SharedProbe::Answer>& answers) {
-        note_found_services(answers);
-        std::vector<HealthFacts::Service> found;
-        for (std::size_t i = 0; i < answers.size(); ++i) {
-            const Service& service = parts_.services[i];
-            if (!service.is_configured) continue;
-            const bool is_ready = answers[i].ok() && answers[i].object()["connected"] != false;
-            found.push_back({service.name, answers[i].status != 0, is_ready, service.carries_bids});
-        }
-        then(std::move(found));
-    });
+Task<std::vector<HealthFacts::Service>> GatewayStatus::probe() {
+    const auto answers = co_await probe_.read();
+    note_found_services(answers);
+    std::vector<HealthFacts::Service> found;
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+        const Service& service = parts_.services[i];
+        if (!service.is_configured) continue;
+        const bool is_ready = answers[i].ok() && answers[i].object()["connected"] != false;
+        found.push_back({service.name, answers[i].status != 0, is_ready, service.carries_bids});
+    }
+    co_return found;
 }
 
 void GatewayStatus::read(const Responder& respond) {
@@ -343,16 +334,15 @@ std::string GatewayStatus::render(const std::vector<SharedProbe::Answer>& answer
         add_stream_counters(status.begin("stream"), parts_.hub);
         append_number(status.begin("events_total"), parts_.view.events_total());
         append_number(status.begin("index"), parts_.view.last_event_index());
-        status.begin("services") += '[';
+        JSONList services = status.list("services");
         for (std::size_t i = 0; i < answers.size(); ++i) {
             if (!parts_.services[i].is_configured) continue;
-            JSONObject service(text);
+            JSONObject service = services.object();
             service.text("name", parts_.services[i].name);
             service.flag("healthy", answers[i].ok());
             append_decimal(service.begin("latency_ms"),
                            static_cast<std::uint64_t>(answers[i].latency_us), 3);
         }
-        text += ']';
     }
     return text;
 }

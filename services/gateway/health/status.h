@@ -12,7 +12,7 @@
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
 #include "common/http/response.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/gateway/backend/auctions_view.h"
 #include "services/gateway/health/verdict.h"
 #include "services/gateway/stream/event_hub.h"
@@ -49,20 +49,20 @@ class SharedProbe {
 
     // Calls back with one answer for each target, within the timeout, perhaps before it returns.
     void read(Callback callback);
+    // The same as a task.
+    Task<std::vector<Answer>> read();
 
   private:
-    void send(const Target& target, std::size_t number);
-    void finish_one();
+    Task<> run_round();
+    Task<Answer> ask(Target target, std::int64_t began_us);
 
     Scheduler& scheduler_;
     const std::int64_t timeout_ms_;
     const std::function<std::vector<Target>()> targets_;
     std::vector<Answer> answers_;
-    std::int64_t sent_us_ = 0;
     std::int64_t fresh_until_us_ = 0;
-    std::size_t under_way_ = 0;
-    std::vector<Callback> waiting_;
-    Lifetime lifetime_;
+    std::vector<Callback> waiting_;  // empty between rounds
+    Tasks tasks_;
 };
 
 // How this process encrypts its calls to other machines.
@@ -95,8 +95,8 @@ class ClusterStatus {
                   std::vector<std::string> public_peers = {}, PeerEncryption encryption = {});
 
     // Asks all nodes. The functions below use the answers, so they may be called only between
-    // `then` and the next probe().
-    void probe(Runnable then);
+    // the end of this task and the next probe().
+    Task<> probe();
     // Sets `nodes` and `has_database`.
     void add_facts(HealthFacts& facts);
     // Nothing without a cluster, or if no leader answers.
@@ -158,7 +158,7 @@ class GatewayStatus {
     explicit GatewayStatus(Parts parts);
 
     void read(const Responder& respond);
-    void probe(std::function<void(std::vector<HealthFacts::Service>)> then);
+    Task<std::vector<HealthFacts::Service>> probe();
 
   private:
     std::vector<SharedProbe::Target> targets();

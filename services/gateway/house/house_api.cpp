@@ -48,22 +48,22 @@ constexpr const char* documentation_policy =
 
 void HouseAPI::read_profile(const JSONRequest& request, const Responder& respond) {
     parts_.view.when_reached(parts_.writes.acknowledged_index(), respond, [this, request, respond] {
-        if (house_.log_id == parts_.view.log_part_at(parts_.view.settings_index()) &&
-            house_.settings_index == parts_.view.settings_index()) {
+        const std::uint64_t index = parts_.view.settings_index();
+        const House current{parts_.view.log_part_at(index), index, ""};
+        if (house_.log_id == current.log_id && house_.settings_index == index) {
             return respond(house_answer(request.headers(), house_.json));
         }
-        House house{parts_.view.log_part_at(parts_.view.settings_index()),
-                    parts_.view.settings_index(), ""};
-        const auto keep = lifetime_.guard(
-            [this, known = known_tags(request), house, respond](Response answer) mutable {
-                if (answer.status != 200) return respond(std::move(answer));
-                house.json = std::move(answer.body);
-                house_ = house;
-                respond(house_answer(known, house.json));
-            });
-        pass_on(parts_.auctions, "auction service",
-                forwarded(request, "/house?level=linearizable", {}), keep);
+        tasks_.add(fetch_profile(request, respond, current));
     });
+}
+
+Task<> HouseAPI::fetch_profile(JSONRequest request, Responder respond, House house) {
+    Response answer = co_await pass_on(parts_.auctions, "auction service",
+                                       forwarded(request, "/house?level=linearizable", ""));
+    if (answer.status != 200) co_return respond(std::move(answer));
+    house.json = std::move(answer.body);
+    house_ = std::move(house);
+    respond(house_answer(request.headers(), house_.json));
 }
 
 // The link in each QR code begins with the dashboard's URL, so a caller cannot create a code that
@@ -87,16 +87,11 @@ Response HouseAPI::read_codes(const JSONRequest& request) {
     return answer_with_qr_codes(parts_.loop, "codes", std::move(codes));
 }
 
-void HouseAPI::read_cluster(const JSONRequest& request, const Responder& respond) {
-    const auto answer = [this, respond, credential = request.caller().credential](
-                            const std::optional<CallerAccount>& caller) {
-        parts_.health.read(
-            lifetime_.guard([this, respond, credential, caller](const Verdict& verdict) {
-                const auto reader = reader_of_health(credential, caller, verdict);
-                respond(JSONResponse(200, parts_.health.describe(reader)));
-            }));
-    };
-    parts_.lookup.guess(request, lifetime_.guard(answer));
+Task<Response> HouseAPI::read_cluster(JSONRequest request) {
+    const auto caller = co_await parts_.lookup.guess(request);
+    const Verdict verdict = co_await parts_.health.read();
+    const auto reader = reader_of_health(request.caller().credential, caller, verdict);
+    co_return JSONResponse(200, parts_.health.describe(reader));
 }
 
 // Only a leader can check a credential, but the staff need the problems most when there is none. So

@@ -10,8 +10,8 @@
 #include "common/base/crypto.h"
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
-#include "common/runtime/lifetime.h"
 #include "common/runtime/scheduler.h"
+#include "common/runtime/task.h"
 #include "services/gateway/backend/auctions_view.h"
 #include "services/gateway/backend/write_path.h"
 #include "services/gateway/health/activity.h"
@@ -43,7 +43,7 @@ class HouseAPI {
     void read_profile(const JSONRequest& request, const Responder& respond);
     Response read_codes(const JSONRequest& request);
 
-    void read_cluster(const JSONRequest& request, const Responder& respond);
+    Task<Response> read_cluster(JSONRequest request);
     void read_status(const JSONRequest& request, const Responder& respond);
     Response read_activity(const JSONRequest& request);
     Response read_liveness(const JSONRequest& request);
@@ -60,6 +60,7 @@ class HouseAPI {
         std::string json;
     };
 
+    Task<> fetch_profile(JSONRequest request, Responder respond, House house);
     HealthWatch::Reader reader_of_health(const std::optional<Digest>& credential,
                                          const std::optional<CallerAccount>& caller,
                                          const Verdict& verdict);
@@ -68,7 +69,7 @@ class HouseAPI {
     // The time at which each credential of the staff was last checked for a read of the verdict.
     std::map<Digest, std::int64_t> staff_;
     House house_;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::gateway

@@ -1,7 +1,6 @@
 #include "services/gateway/house/invoices_api.h"
 
 #include <cstdint>
-#include <utility>
 
 #include "common/base/json.h"
 #include "common/base/text.h"
@@ -24,25 +23,22 @@ void add_qr_code(nlohmann::json& code) {
 
 }  // namespace
 
-void InvoicesAPI::read(const JSONRequest& request, const Responder& respond) {
-    const auto add_etag = [this, respond](Response answer) {
-        const auto index =
-            parse_number<std::uint64_t>(answer.headers.find(changed_header).value_or(""));
-        answer.headers.remove(changed_header);
-        if (index) answer.headers.set("ETag", state_tag(view_.log_part_at(*index), *index, false));
-        respond(std::move(answer));
-    };
-    relay_.read_secret(request, Responder(lifetime_.guard(add_etag)));
+Task<Response> InvoicesAPI::read(JSONRequest request) {
+    Response answer = co_await relay_.fetch_secret(request);
+    const auto index =
+        parse_number<std::uint64_t>(answer.headers.find(changed_header).value_or(""));
+    answer.headers.remove(changed_header);
+    if (index) answer.headers.set("ETag", state_tag(view_.log_part_at(*index), *index, false));
+    co_return answer;
 }
 
-void InvoicesAPI::read_payment_codes(const JSONRequest& request, const Responder& respond) {
-    relay_.read_secret(request, Responder([respond](Response answer) {
-                           if (answer.status != 200) return respond(std::move(answer));
-                           nlohmann::json body = parse_json(answer.body);
-                           for (auto& code : body.at("codes")) add_qr_code(code);
-                           answer.body = json_text(body);
-                           respond(std::move(answer));
-                       }));
+Task<Response> InvoicesAPI::read_payment_codes(JSONRequest request) {
+    Response answer = co_await relay_.fetch_secret(request);
+    if (answer.status != 200) co_return answer;
+    nlohmann::json body = parse_json(answer.body);
+    for (auto& code : body.at("codes")) add_qr_code(code);
+    answer.body = json_text(body);
+    co_return answer;
 }
 
 // The sale's id is passed in place of an auction's id, which enables If-Match. No auction has the

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "common/http/json_request.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/gateway/backend/auctions_view.h"
 #include "services/gateway/backend/write_path.h"
 #include "services/gateway/house/relay_api.h"
@@ -16,9 +16,9 @@ class InvoicesAPI {
         : view_(view), writes_(writes), relay_(relay) {}
 
     // One invoice or statement, with its ETag.
-    void read(const JSONRequest& request, const Responder& respond);
+    Task<Response> read(JSONRequest request);
     // Adds a QR code to each way to pay.
-    void read_payment_codes(const JSONRequest& request, const Responder& respond);
+    Task<Response> read_payment_codes(JSONRequest request);
     // Honours If-Match.
     void write(const JSONRequest& request, const Responder& respond);
     // The auction service has the secret, and checks the signature.
@@ -28,7 +28,6 @@ class InvoicesAPI {
     const AuctionsView& view_;
     WritePath& writes_;
     RelayAPI& relay_;
-    Lifetime lifetime_;
 };
 
 }  // namespace gavel::gateway

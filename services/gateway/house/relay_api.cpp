@@ -38,6 +38,11 @@ ServiceRequest linearizable(const JSONRequest& request) {
     return outgoing;
 }
 
+Response not_to_be_stored(Response answer) {
+    answer.headers.set("Cache-Control", "no-store");
+    return answer;
+}
+
 // For the lists whose services call their cursor `before`. The gateway translates `after`, so that
 // a service of an earlier release understands it, too.
 JSONRequest with_after_as_before(JSONRequest request) {
@@ -89,49 +94,49 @@ ServiceClient& RelayAPI::listed(const char* name) const {
     throw HTTPError(404, std::string("there is no ") + name);
 }
 
-// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
-void RelayAPI::read_history(const JSONRequest& request, const Responder& respond) {
-    read_from_service(parts_.history, "history service", "/events", request, respond);
+Task<Response> RelayAPI::read_history(const JSONRequest& request) {
+    return read_from_service(&parts_.history, "history service", "/events", request);
 }
 
-void RelayAPI::read_notifications(const JSONRequest& request, const Responder& respond) {
-    read_from_service(listed("notifier service"), "notifier service", "/notifications", request,
-                      noting_next_page(respond));
+Task<Response> RelayAPI::read_notifications(JSONRequest request) {
+    co_return with_next_page(co_await read_from_service(&listed(notifier_name), notifier_name,
+                                                        "/notifications", request));
 }
 
-void RelayAPI::read_transactions(const JSONRequest& request, const Responder& respond) {
+Task<Response> RelayAPI::read_transactions(JSONRequest request) {
     const auto limit = request.query_number("limit", limits::max_transaction_page);
+    Response list = co_await read_from_service(&parts_.auctions, "auction service", "/transactions",
+                                               with_after_as_before(request));
     const bool is_page = limit || request.query("after");
-    read_from_service(parts_.auctions, "auction service", "/transactions",
-                      with_after_as_before(request), [is_page, limit, respond](Response list) {
-                          if (is_page) {
-                              add_next_transaction(list,
-                                                   limit.value_or(limits::max_transaction_page));
-                          }
-                          respond(std::move(list));
-                      });
+    if (is_page) add_next_transaction(list, limit.value_or(limits::max_transaction_page));
+    co_return list;
 }
 
-AfterCheck RelayAPI::read_deliveries(const JSONRequest& request) {
-    return ask_listed("notifier service", with_after_as_before(request));
+Task<Response> RelayAPI::read_deliveries(JSONRequest request, CallerCheck check) {
+    co_return co_await ask_listed(notifier_name, with_after_as_before(request), std::move(check));
 }
-// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 // `min_index` makes the service wait until it has caught up with everything that clients of this
 // gateway have seen.
-void RelayAPI::read_from_service(ServiceClient& service, const char* name, const std::string& path,
-                                 const JSONRequest& request,
-                                 std::function<void(Response)> respond) {
+Task<Response> RelayAPI::read_from_service(ServiceClient* service, const char* name,
+                                           const char* path, JSONRequest request) {
     const auto min_index = request.query_number("min_index", ~0ULL).value_or(0);
     const auto index =
         std::max({min_index, parts_.writes.acknowledged_index(), parts_.view.index()});
-    const auto target = with_query(path + "?min_index=" + std::to_string(index), request);
+    const auto target =
+        with_query(std::string(path) + "?min_index=" + std::to_string(index), request);
     const auto shown_index = std::to_string(parts_.view.last_event_index());
-    pass_on(service, name, forwarded(request, target, {}),
-            [respond = std::move(respond), shown_index](Response answer) {
-                if (answer.status == 200) answer.headers.set("Gavel-Index", shown_index);
-                respond(std::move(answer));
-            });
+    Response answer = co_await pass_on(*service, name, forwarded(request, target, ""));
+    if (answer.status == 200) answer.headers.set("Gavel-Index", shown_index);
+    co_return answer;
+}
+
+Task<Response> RelayAPI::fetch(const JSONRequest& request) {
+    return pass_on(parts_.auctions, "auction service", linearizable(request));
+}
+
+Task<Response> RelayAPI::fetch_secret(JSONRequest request) {
+    co_return not_to_be_stored(co_await fetch(request));
 }
 
 void RelayAPI::read_linearizable(const JSONRequest& request, const Responder& respond) {
@@ -139,95 +144,82 @@ void RelayAPI::read_linearizable(const JSONRequest& request, const Responder& re
 }
 
 void RelayAPI::read_secret(const JSONRequest& request, const Responder& respond) {
-    pass_on(parts_.auctions, "auction service", linearizable(request), [respond](Response answer) {
-        answer.headers.set("Cache-Control", "no-store");
-        respond(std::move(answer));
-    });
+    pass_on(parts_.auctions, "auction service", linearizable(request),
+            [respond](Response answer) { respond(not_to_be_stored(std::move(answer))); });
 }
 
 void RelayAPI::read_public(const JSONRequest& request, const Responder& respond) {
     if (!asks_as_guest(request)) return read_secret(request, respond);
-    JSONRequest by_nobody = request;
-    by_nobody.set_caller({});
-    read_secret(by_nobody, respond);
+    read_secret(from_nobody(request), respond);
 }
 
-void RelayAPI::read_with_outbox(
-    const JSONRequest& request, const Responder& respond,
-    std::function<std::string(const std::string&, const Response&)> join) {
-    const auto add_mails = [notifier = client_named(parts_.listed, "notifier service"), request,
-                            respond, join = std::move(join)](Response first) {
-        if (first.status != 200 || notifier == nullptr) return respond(std::move(first));
-        const auto answer = std::make_shared<Response>(std::move(first));
-        pass_on(*notifier, "notifier service", forwarded(request, "/outbox", {}),
-                [join, respond, answer](const Response& outbox) {
-                    answer->body = join(answer->body, outbox);
-                    respond(std::move(*answer));
-                });
-    };
-    read_secret(request, Responder(add_mails));
+Task<Response> RelayAPI::read_open_work(JSONRequest request) {
+    Response work = co_await fetch_secret(request);
+    ServiceClient* const notifier = client_named(parts_.listed, notifier_name);
+    if (work.status != 200 || notifier == nullptr) co_return work;
+    const Response outbox =
+        co_await pass_on(*notifier, notifier_name, forwarded(request, "/outbox", ""));
+    work.body = with_failed_mails(work.body, outbox, request);
+    co_return work;
 }
 
-// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
-void RelayAPI::read_open_work(const JSONRequest& request, const Responder& respond) {
-    read_with_outbox(request, respond, [request](const std::string& work, const Response& outbox) {
-        return with_failed_mails(work, outbox, request);
-    });
+Task<Response> RelayAPI::read_restore(JSONRequest request) {
+    Response answer = co_await fetch_secret(request);
+    ServiceClient* const notifier = client_named(parts_.listed, notifier_name);
+    if (answer.status != 200 || notifier == nullptr) co_return answer;
+    const Response outbox =
+        co_await pass_on(*notifier, notifier_name, forwarded(request, "/outbox", ""));
+    nlohmann::json restore = parse_json(answer.body);
+    restore["public_url"] = parts_.public_url;
+    const nlohmann::json mails = try_parse_json(outbox.body);
+    if (mails.contains("waiting")) restore["waiting_mails"] = mails["waiting"];
+    answer.body = json_text(restore);
+    co_return answer;
 }
 
-void RelayAPI::read_restore(const JSONRequest& request, const Responder& respond) {
-    const auto join = [url = parts_.public_url](const std::string& body, const Response& outbox) {
-        nlohmann::json restore = parse_json(body);
-        restore["public_url"] = url;
-        const nlohmann::json mails = try_parse_json(outbox.body);
-        if (mails.contains("waiting")) restore["waiting_mails"] = mails["waiting"];
-        return json_text(restore);
-    };
-    read_with_outbox(request, respond, join);
-}
-// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
-
-void RelayAPI::read_outbox(const JSONRequest& request, const Responder& respond) {
-    pass_on(listed("notifier service"), "notifier service", following(request, "GET", "/outbox"),
-            respond);
+Task<Response> RelayAPI::read_outbox(const JSONRequest& request) {
+    return pass_on(listed(notifier_name), notifier_name, following(request, "GET", "/outbox"));
 }
 
 void RelayAPI::read_page(const JSONRequest& request, const Responder& respond) {
-    pass_on(parts_.auctions, "auction service", linearizable(request), noting_next_page(respond));
+    pass_on(parts_.auctions, "auction service", linearizable(request),
+            [respond](Response page) { respond(with_next_page(std::move(page))); });
 }
 
-void RelayAPI::read_calendar(const JSONRequest& request, const Responder& respond) {
-    const auto convert = [respond, url = parts_.public_url,
-                          unix_us = parts_.host.wall_clock_us()](Response answer) {
-        if (answer.status != 200) return respond(std::move(answer));
-        answer.body = sale_calendar(parse_json(answer.body).at("sale"), url, unix_us);
-        if (answer.body.empty())
-            return respond(JSONResponse::error(404, "this sale has no starts_at"));
-        answer.headers.set("Content-Type", calendar_type);
-        answer.headers.set("Content-Disposition",
-                           std::string("attachment; filename=") + calendar_file_name);
-        answer.headers.set("Cache-Control", "no-store");
-        answer.headers.set("X-Robots-Tag", "noindex");  // the sale may be unlisted
-        respond(std::move(answer));
-    };
+Task<Response> RelayAPI::read_calendar(JSONRequest request) {
+    const std::int64_t unix_us = parts_.host.wall_clock_us();
     const std::uint64_t id = parse_id(request.path_parameter("sale_id")).value_or(0);
     const std::string target = "/sales/" + std::to_string(id) + "?level=linearizable";
-    pass_on(parts_.auctions, "auction service", forwarded(request, target, {}), convert);
+    Response answer =
+        co_await pass_on(parts_.auctions, "auction service", forwarded(request, target, ""));
+    if (answer.status != 200) co_return answer;
+    answer.body = sale_calendar(parse_json(answer.body).at("sale"), parts_.public_url, unix_us);
+    if (answer.body.empty()) throw HTTPError(404, "this sale has no starts_at");
+    answer.headers.set("Content-Type", calendar_type);
+    answer.headers.set("Content-Disposition",
+                       std::string("attachment; filename=") + calendar_file_name);
+    answer.headers.set("Cache-Control", "no-store");
+    answer.headers.set("X-Robots-Tag", "noindex");  // the sale may be unlisted
+    co_return answer;
 }
 
-AfterCheck RelayAPI::write(const JSONRequest& request) {
+Task<Response> RelayAPI::write(JSONRequest request, CallerCheck check) {
     const bool is_of_auction = !request.path_parameter("auction_id").empty();
     const std::uint64_t auction_id = is_of_auction ? auction_id_of(request) : 0;
-    return [this, request, auction_id](const auto&, const Responder& respond) {
-        parts_.writes.send_body(request, path_after_api(request), auction_id, respond);
-    };
+    co_await check;
+    const Task<Response> written = task_from<Response>([&](const auto& done) {
+        parts_.writes.send_body(request, path_after_api(request), auction_id, done);
+    });
+    co_return co_await written;
 }
 
-AfterCheck RelayAPI::ask_listed(const char* name, const JSONRequest& request) {
-    return [&service = listed(name), name, request](const auto&, const Responder& respond) {
-        pass_on(service, name, forwarded(request, target_after_api(request), request.body()),
-                is_read(request.method()) ? noting_next_page(respond) : respond);
-    };
+Task<Response> RelayAPI::ask_listed(const char* name, JSONRequest request, CallerCheck check) {
+    ServiceClient& service = listed(name);
+    co_await check;
+    Response answer = co_await pass_on(
+        service, name, forwarded(request, target_after_api(request), request.body()));
+    if (!is_read(request.method())) co_return answer;
+    co_return with_next_page(std::move(answer));
 }
 
 }  // namespace gavel::gateway

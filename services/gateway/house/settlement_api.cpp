@@ -14,6 +14,7 @@
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/names.h"
+#include "services/gateway/requests/answers.h"
 #include "services/gateway/requests/attempt.h"
 
 namespace gavel::gateway {
@@ -140,36 +141,31 @@ struct SettlementAPI::Table {
     }
 };
 
-void SettlementAPI::read_page(const JSONRequest& request, const std::string& query,
-                              const Responder& respond, UseAnswer then) {
-    const auto add_names = [this, request, then = std::move(then)](const json& page,
-                                                                   const Responder& answer) {
-        std::vector<AccountNumber> accounts;
-        for (const json& row : page.at("winners")) {
-            if (const auto number = parse_account_name(text_member(row, "bidder"))) {
-                accounts.push_back(*number);
-            }
-        }
-        accounts_.find_people(request, accounts, AccountsAPI::Sight::contacts,
-                              [page = page, then, answer](const json& people) mutable {
-                                  for (json& row : page["winners"]) {
-                                      const auto number =
-                                          parse_account_name(text_member(row, "bidder"));
-                                      const std::string key = number ? std::to_string(*number) : "";
-                                      if (people.at("names").contains(key))
-                                          row["name"] = people["names"][key];
-                                      if (people.at("emails").contains(key))
-                                          row["email"] = people["emails"][key];
-                                  }
-                                  then(page, answer);
-                              });
-    };
-    pass_on(auctions_, "auction service",
-            following(request, "GET", "/settlement?level=linearizable" + query),
-            with_object(respond, lifetime_.guard(add_names)));
+Task<json> SettlementAPI::read_page(JSONRequest request, std::string query) {
+    const std::string target = "/settlement?level=linearizable" + query;
+    co_return object_for(
+        request, co_await pass_on(auctions_, "auction service", following(request, "GET", target)));
 }
 
-AfterCheck SettlementAPI::list(const JSONRequest& request) {
+Task<json> SettlementAPI::read_named_page(JSONRequest request, std::string query) {
+    json page = co_await read_page(request, query);
+    std::vector<AccountNumber> accounts;
+    for (const json& row : page.at("winners")) {
+        if (const auto number = parse_account_name(text_member(row, "bidder"))) {
+            accounts.push_back(*number);
+        }
+    }
+    const json people = co_await people_.find(request, accounts, Sight::contacts);
+    for (json& row : page["winners"]) {
+        const auto number = parse_account_name(text_member(row, "bidder"));
+        const std::string key = number ? std::to_string(*number) : "";
+        if (people.at("names").contains(key)) row["name"] = people["names"][key];
+        if (people.at("emails").contains(key)) row["email"] = people["emails"][key];
+    }
+    co_return page;
+}
+
+Task<Response> SettlementAPI::list(JSONRequest request, CallerCheck check) {
     const auto format = request.query("format");
     if (format && *format != "csv" && *format != "json") {
         throw invalid_field("format", "format must be csv or json");
@@ -177,56 +173,47 @@ AfterCheck SettlementAPI::list(const JSONRequest& request) {
     const bool is_table =
         format ? *format == "csv" : request.headers().has_token("Accept", "text/csv");
     const std::string query = page_query(request);
-    const std::string after = request.query("after").value_or("");
-    return [this, request, is_table, query, after](const auto&, const Responder& answer) {
-        if (is_table) return answer_with_table(request, std::make_shared<Table>(), after, answer);
-        read_page(request, query, answer,
-                  [](const json& page, const Responder& next) { next(page_answer(page)); });
-    };
+    co_await check;
+    if (is_table) co_return co_await list_as_table(request);
+    co_return page_answer(co_await read_named_page(request, query));
 }
 
-void SettlementAPI::answer_with_table(const JSONRequest& request,
-                                      const std::shared_ptr<Table>& table, const std::string& after,
-                                      const Responder& respond) {
-    const auto add = [this, request, table](const json& page, const Responder& answer) {
-        for (const json& row : page.at("winners")) table->add(row);
-        const std::string next = text_member(page, "next");
-        const bool is_full = table->lots >= limits::max_settlement_csv_lots;
-        if (!next.empty() && !is_full) {
-            const auto go_on = [=, this] { answer_with_table(request, table, next, answer); };
-            loop_.call_after_ms(page_pause_ms, lifetime_.guard(go_on));
-            return;
-        }
-        Response response;
-        response.headers.set("Content-Type", "text/csv; charset=utf-8");
-        response.headers.set("Content-Disposition", "attachment; filename=\"settlement.csv\"");
-        if (!next.empty()) {
-            response.headers.set("Gavel-Truncated", "true");
-            response.headers.set(next_header, next);
-        }
-        response.body = std::move(table->text);
-        answer(std::move(response));
-    };
-    read_page(request, short_page_after(after) + sale_query(request), respond,
-              lifetime_.guard(add));
+Task<Response> SettlementAPI::list_as_table(JSONRequest request) {
+    Table table;
+    std::string after = request.query("after").value_or("");
+    while (true) {
+        const json page =
+            co_await read_named_page(request, short_page_after(after) + sale_query(request));
+        for (const json& row : page.at("winners")) table.add(row);
+        after = text_member(page, "next");
+        if (after.empty() || table.lots >= limits::max_settlement_csv_lots) break;
+        co_await pause_ms(loop_, page_pause_ms);
+    }
+    Response response;
+    response.headers.set("Content-Type", "text/csv; charset=utf-8");
+    response.headers.set("Content-Disposition", "attachment; filename=\"settlement.csv\"");
+    if (!after.empty()) {
+        response.headers.set("Gavel-Truncated", "true");
+        response.headers.set(next_header, after);
+    }
+    response.body = std::move(table.text);
+    co_return response;
 }
 
 // Without accounts the lots of each name are public, but not their invoices.
-AfterCheck SettlementAPI::list_own(const JSONRequest& request) {
-    const std::string name = normalize_name(request.query("bidder").value_or(""));
-    const std::string query = page_query(request);
-    return [this, request, name, query](const auto& caller, const Responder& answer) {
-        std::string bidder = name;
-        if (caller && caller->number != house_account) {
-            bidder = name_of_account(caller->number);
-        } else if (!caller && name.starts_with('#')) {
-            throw unauthorized(account_needed_message);
-        }
-        if (bidder.empty()) throw invalid_field("bidder", "bidder is required");
-        read_page(request,
-                  "&bidder=" + percent_encode(bidder) + query + (caller ? "" : "&public=1"), answer,
-                  [](const json& page, const Responder& next) { next(page_answer(page)); });
-    };
+Task<Response> SettlementAPI::list_own(JSONRequest request, CallerCheck check) {
+    std::string bidder = normalize_name(request.query("bidder").value_or(""));
+    std::string query = page_query(request);
+    const auto caller = co_await check;
+    if (caller && caller->number != house_account) {
+        bidder = name_of_account(caller->number);
+    } else if (!caller && bidder.starts_with('#')) {
+        throw unauthorized(account_needed_message);
+    }
+    if (bidder.empty()) throw invalid_field("bidder", "bidder is required");
+    if (!caller) query += "&public=1";
+    co_return page_answer(
+        co_await read_named_page(request, "&bidder=" + percent_encode(bidder) + query));
 }
 
 // ---- Reminders ---------------------------------------------------------------------------------
@@ -234,8 +221,6 @@ AfterCheck SettlementAPI::list_own(const JSONRequest& request) {
 struct SettlementAPI::Debts {
     std::set<AccountNumber> unasked;  // debtors whom the accounts service has not seen yet
     std::set<std::string> unreachable;
-    std::int64_t reminded = 0;
-    int batches = 0;
 
     void add(const json& row) {
         for (const json& lot : row.at("lots")) {
@@ -252,55 +237,47 @@ struct SettlementAPI::Debts {
     }
 };
 
-AfterCheck SettlementAPI::remind(const JSONRequest& request) {
-    if (mails_ == nullptr) throw HTTPError(404, no_mails_message);
-    return [this, request](const auto&, const Responder& answer) {
-        collect(request, std::make_shared<Debts>(), "", answer);
-    };
+Task<Response> SettlementAPI::remind(JSONRequest request, CallerCheck check) {
+    if (!people_.has_service()) throw HTTPError(404, no_mails_message);
+    co_await check;
+    Debts debts = co_await collect_debts(request);
+    const char* const path = is_done(request) ? "/mails/reachable" : "/mails/reminders";
+    std::int64_t reminded = 0;
+    int batches = 0;
+    do {
+        std::vector<AccountNumber> asked;
+        while (asked.size() < limits::max_names && !debts.unasked.empty()) {
+            asked.push_back(debts.unasked.extract(debts.unasked.begin()).value());
+        }
+        json batch{{"accounts", account_numbers_text(asked)}};
+        if (const Attempt* const attempt = attempt_of(request)) {
+            batch["key"] = attempt->step_key + '-' + std::to_string(batches++);
+        }
+        const json queued =
+            object_of(co_await people_.ask(by_house("POST", path, json_text(batch))));
+        for (const AccountNumber account : queued.at("reminded")) {
+            if (debts.unreachable.erase(name_of_account(account)) > 0) ++reminded;
+        }
+    } while (!debts.unasked.empty());
+    json result{{"reminded", is_done(request) ? attempt_of(request)->remembered : reminded}};
+    if (!debts.unreachable.empty()) result["unreachable"] = debts.unreachable;
+    co_return JSONResponse(202, result);
 }
 
-void SettlementAPI::collect(const JSONRequest& request, const std::shared_ptr<Debts>& debts,
-                            const std::string& after, const Responder& respond) {
-    const auto add = [this, request, debts](const json& page, const Responder& answer) {
-        for (const json& row : page.at("winners")) debts->add(row);
+Task<SettlementAPI::Debts> SettlementAPI::collect_debts(JSONRequest request) {
+    Debts debts;
+    std::string query = short_page_after("") + "&debts=1";
+    while (true) {
+        const json page = co_await read_page(request, query);
+        for (const json& row : page.at("winners")) debts.add(row);
         for (const json& debt : page.value("debts", json::array())) {
-            debts->add_debtor(text_member(debt, "bidder"));
+            debts.add_debtor(text_member(debt, "bidder"));
         }
         const std::string next = text_member(page, "next");
-        if (next.empty()) return send_reminders(request, debts, answer);
-        const auto go_on = [=, this] { collect(request, debts, next, answer); };
-        loop_.call_after_ms(page_pause_ms, lifetime_.guard(go_on));
-    };
-    pass_on(auctions_, "auction service",
-            following(request, "GET",
-                      "/settlement?level=linearizable" + short_page_after(after) +
-                          (after.empty() ? "&debts=1" : "")),
-            with_object(respond, lifetime_.guard(add)));
-}
-
-void SettlementAPI::send_reminders(const JSONRequest& request, const std::shared_ptr<Debts>& debts,
-                                   const Responder& respond) {
-    std::vector<AccountNumber> asked;
-    while (asked.size() < limits::max_names && !debts->unasked.empty()) {
-        asked.push_back(debts->unasked.extract(debts->unasked.begin()).value());
+        if (next.empty()) co_return debts;
+        query = short_page_after(next);
+        co_await pause_ms(loop_, page_pause_ms);
     }
-    json batch{{"accounts", account_numbers_text(asked)}};
-    if (const Attempt* const attempt = attempt_of(request)) {
-        batch["key"] = attempt->step_key + '-' + std::to_string(debts->batches++);
-    }
-    const auto go_on = [this, request, debts](const json& queued, const Responder& answer) {
-        for (const AccountNumber account : queued.at("reminded")) {
-            if (debts->unreachable.erase(name_of_account(account)) > 0) ++debts->reminded;
-        }
-        if (!debts->unasked.empty()) return send_reminders(request, debts, answer);
-        json result{
-            {"reminded", is_done(request) ? attempt_of(request)->remembered : debts->reminded}};
-        if (!debts->unreachable.empty()) result["unreachable"] = debts->unreachable;
-        answer(JSONResponse(202, result));
-    };
-    const char* const path = is_done(request) ? "/mails/reachable" : "/mails/reminders";
-    pass_on(*mails_, "accounts service", by_house("POST", path, json_text(batch)),
-            with_object(respond, lifetime_.guard(go_on)));
 }
 
 }  // namespace gavel::gateway

@@ -1,16 +1,14 @@
 #pragma once
 
-#include <functional>
-#include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
-#include "common/runtime/lifetime.h"
 #include "common/runtime/scheduler.h"
+#include "common/runtime/task.h"
 #include "services/contract/account.h"
-#include "services/gateway/accounts/accounts_api.h"
+#include "services/gateway/accounts/people.h"
 #include "services/gateway/requests/account_lookup.h"
 
 namespace gavel::gateway {
@@ -21,35 +19,27 @@ namespace gavel::gateway {
 // everything.
 class SettlementAPI {
   public:
-    SettlementAPI(Scheduler& loop, ServiceClient& auctions, AccountsAPI& accounts,
-                  ServiceClient* mails = nullptr)
-        : loop_(loop), auctions_(auctions), accounts_(accounts), mails_(mails) {}
+    SettlementAPI(Scheduler& loop, ServiceClient& auctions, const People& people)
+        : loop_(loop), auctions_(auctions), people_(people) {}
 
-    AfterCheck list(const JSONRequest& request);
-    AfterCheck list_own(const JSONRequest& request);
-    AfterCheck remind(const JSONRequest& request);
+    Task<Response> list(JSONRequest request, CallerCheck check);
+    Task<Response> list_own(JSONRequest request, CallerCheck check);
+    Task<Response> remind(JSONRequest request, CallerCheck check);
 
   private:
     struct Table;
     struct Debts;
 
-    // Passes a page with the names of its winners to `then`.
-    void read_page(const JSONRequest& request, const std::string& query, const Responder& respond,
-                   UseAnswer then);
-    // Adds the lots after `after` to the table, page by page, and answers with it.
-    void answer_with_table(const JSONRequest& request, const std::shared_ptr<Table>& table,
-                           const std::string& after, const Responder& respond);
-    // Adds the lots after `after` to the debts, page by page, and then sends the reminders.
-    void collect(const JSONRequest& request, const std::shared_ptr<Debts>& debts,
-                 const std::string& after, const Responder& respond);
-    void send_reminders(const JSONRequest& request, const std::shared_ptr<Debts>& debts,
-                        const Responder& respond);
+    // `query` has the parameters, each with its "&".
+    Task<nlohmann::json> read_page(JSONRequest request, std::string query);
+    // The same with the names and addresses of its winners.
+    Task<nlohmann::json> read_named_page(JSONRequest request, std::string query);
+    Task<Response> list_as_table(JSONRequest request);
+    Task<Debts> collect_debts(JSONRequest request);
 
     Scheduler& loop_;
     ServiceClient& auctions_;
-    AccountsAPI& accounts_;
-    ServiceClient* const mails_;  // the accounts service; null: there is none
-    Lifetime lifetime_;
+    const People& people_;
 };
 
 }  // namespace gavel::gateway

@@ -8,6 +8,7 @@
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
+#include "common/runtime/task.h"
 #include "services/gateway/accounts/setup_sessions.h"
 
 namespace gavel::gateway {
@@ -36,10 +37,10 @@ class SetupAPI {
     explicit SetupAPI(Parts parts) : parts_(std::move(parts)) {}
 
     // For every operator.
-    void read(const JSONRequest& request, const Responder& respond);
-    void relay(const JSONRequest& request, const Responder& respond);
+    Task<Response> read(JSONRequest request);
+    Task<Response> relay(JSONRequest request);
     // For a setup session, on a connection that nobody else can read.
-    void relay_privileged(const JSONRequest& request, const Responder& respond);
+    Task<Response> relay_privileged(JSONRequest request);
     // A phone reports that it reaches this server.
     Response note_phone(const JSONRequest& request);
 

@@ -6,14 +6,13 @@
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
 #include "services/contract/input.h"
-#include "services/gateway/requests/account_lookup.h"
+#include "services/gateway/requests/answers.h"
 #include "services/gateway/requests/attempt.h"
 #include "services/gateway/requests/request_parts.h"
 
 namespace gavel::gateway {
 namespace {
 
-constexpr const char* notifier_name = "notifier service";
 constexpr std::size_t webhook_secret_bytes = 24;
 
 std::uint64_t webhook_id_of(const JSONRequest& request) {
@@ -22,63 +21,51 @@ std::uint64_t webhook_id_of(const JSONRequest& request) {
 
 }  // namespace
 
-// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
-void WebhooksAPI::add(const JSONRequest& request, const Responder& respond) {
+Task<Response> WebhooksAPI::add(JSONRequest request) {
     const Attempt* const attempt = attempt_of(request);
-    if (attempt == nullptr) return send(request, "", respond);
+    if (attempt == nullptr) co_return co_await send(request, "");
     const auto id = static_cast<std::uint64_t>(attempt->began_ms);
-    const std::string query = "&id=" + std::to_string(id);
-    if (attempt->is_first) return send(request, query, respond);
-    const std::string secret = text_member(with_secret(request), "secret");
-    const auto add_if_missing = [this, request, query, respond](Response found) {
-        if (found.status != 404 || is_done(request)) return respond(std::move(found));
-        answering_refusals(respond, [&] { send(request, query, respond); });
-    };
-    const Responder next(lifetime_.guard(add_if_missing));
-    answering_refusals(next, [&] { answer_with(request, id, 201, secret, next); });
+    if (!attempt->is_first) {
+        const std::string secret = text_member(with_secret(request), "secret");
+        Response found = co_await or_refusal(describe(request, id, 201, secret));
+        if (found.status != 404 || is_done(request)) co_return found;
+    }
+    co_return co_await send(request, "&id=" + std::to_string(id));
 }
 
-void WebhooksAPI::replace_secret(const JSONRequest& request, const Responder& respond) {
-    if (!is_done(request)) return send(request, "", respond);
-    answer_with(request, webhook_id_of(request), 200, text_member(with_secret(request), "secret"),
-                respond);
+Task<Response> WebhooksAPI::replace_secret(const JSONRequest& request) {
+    if (!is_done(request)) return send(request, "");
+    return describe(request, webhook_id_of(request), 200,
+                    text_member(with_secret(request), "secret"));
 }
 
-void WebhooksAPI::show(const JSONRequest& request, const Responder& respond) {
-    answer_with(request, webhook_id_of(request), 200, "", respond);
+Task<Response> WebhooksAPI::show(const JSONRequest& request) {
+    return describe(request, webhook_id_of(request), 200, "");
 }
 
-void WebhooksAPI::send(const JSONRequest& request, const std::string& query,
-                       const Responder& respond) {
+Task<Response> WebhooksAPI::send(const JSONRequest& request, const std::string& query) {
     std::string body =
         attempt_of(request) == nullptr ? request.body() : json_text(with_secret(request));
     const auto min_index = request.query_number("min_index", ~0ULL).value_or(0);
     const std::string target =
         path_after_api(request) + "?min_index=" + std::to_string(min_index) + query;
-    pass_on(notifier(), notifier_name, following(request, "POST", target, std::move(body)),
-            respond);
+    return pass_on(relay_.listed(notifier_name), notifier_name,
+                   following(request, "POST", target, std::move(body)));
 }
 
-void WebhooksAPI::answer_with(const JSONRequest& request, std::uint64_t id, int status,
-                              const std::string& secret, const Responder& respond) {
-    const auto pick = [id, status, secret](const nlohmann::json& list, const Responder& answer) {
-        for (nlohmann::json webhook : list.at("webhooks")) {
-            if (webhook.at("id") != id) continue;
-            if (!secret.empty()) webhook["secret"] = secret;
-            Response response = JSONResponse(status, {{"webhook", std::move(webhook)}});
-            if (status == 201) response.headers.set("Location", "/webhooks/" + std::to_string(id));
-            return answer(std::move(response));
-        }
-        throw HTTPError(404, "webhook not found");
-    };
-    pass_on(notifier(), notifier_name, following(request, "GET", "/webhooks"),
-            with_object(respond, pick));
-}
-// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
-
-ServiceClient& WebhooksAPI::notifier() const {
-    if (ServiceClient* const client = client_named(listed_, notifier_name)) return *client;
-    throw HTTPError(404, std::string("there is no ") + notifier_name);
+Task<Response> WebhooksAPI::describe(JSONRequest request, std::uint64_t id, int status,
+                                     std::string secret) {
+    const nlohmann::json list =
+        object_for(request, co_await pass_on(relay_.listed(notifier_name), notifier_name,
+                                             following(request, "GET", "/webhooks")));
+    for (nlohmann::json webhook : list.at("webhooks")) {
+        if (webhook.at("id") != id) continue;
+        if (!secret.empty()) webhook["secret"] = secret;
+        Response response = JSONResponse(status, {{"webhook", std::move(webhook)}});
+        if (status == 201) response.headers.set("Location", "/webhooks/" + std::to_string(id));
+        co_return response;
+    }
+    throw HTTPError(404, "webhook not found");
 }
 
 nlohmann::json WebhooksAPI::with_secret(const JSONRequest& request) const {

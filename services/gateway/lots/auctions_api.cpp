@@ -50,8 +50,8 @@ void AuctionsAPI::create(const JSONRequest& request, const Responder& respond) {
     writes_.create(request, request.object(), respond);
 }
 
-void AuctionsAPI::create_many(const JSONRequest& request, const Responder& respond) {
-    create_auctions(loop_, writes_, lifetime_, request, respond);
+Task<Response> AuctionsAPI::create_many(const JSONRequest& request) {
+    return create_auctions(loop_, writes_, request);
 }
 
 void AuctionsAPI::edit(const JSONRequest& request, const Responder& respond) {
@@ -110,16 +110,20 @@ void AuctionsAPI::close(const JSONRequest& request, const Responder& respond) {
     writes_.close(request, auction_id_of(request), respond);
 }
 
-AfterCheck AuctionsAPI::cancel(const JSONRequest& request) {
-    return [this, request, id = auction_id_of(request)](const auto&, const Responder& respond) {
-        writes_.send_action(request, id, "cancel", "", respond);
-    };
+Task<Response> AuctionsAPI::cancel(JSONRequest request, CallerCheck check) {
+    const std::uint64_t id = auction_id_of(request);
+    co_await check;
+    const Task<Response> written = task_from<Response>(
+        [&](const auto& done) { writes_.send_action(request, id, "cancel", "", done); });
+    co_return co_await written;
 }
 
-AfterCheck AuctionsAPI::correct(const JSONRequest& request) {
-    return [this, request, id = auction_id_of(request)](const auto&, const Responder& respond) {
-        writes_.correct(request, id, respond);
-    };
+Task<Response> AuctionsAPI::correct(JSONRequest request, CallerCheck check) {
+    const std::uint64_t id = auction_id_of(request);
+    co_await check;
+    const Task<Response> written =
+        task_from<Response>([&](const auto& done) { writes_.correct(request, id, done); });
+    co_return co_await written;
 }
 
 void AuctionsAPI::list(const JSONRequest& request, const Responder& respond) {
@@ -139,7 +143,7 @@ void AuctionsAPI::list(const JSONRequest& request, const Responder& respond) {
 void AuctionsAPI::read(const JSONRequest& request, const Responder& respond) {
     const bool may_be_forgotten =
         view_.complete_after() != 0 && view_.find(auction_id_of(request)) == nullptr;
-    if (may_be_forgotten) return read_forgotten(request, respond);
+    if (may_be_forgotten) return tasks_.add(read_forgotten(request, respond));
     when_current(request, respond,
                  [this, id = auction_id_of(request), without_bids = read_without_bids(request),
                   known = known_tags(request)]() -> Response {
@@ -152,16 +156,15 @@ void AuctionsAPI::read(const JSONRequest& request, const Responder& respond) {
                  });
 }
 
-void AuctionsAPI::read_forgotten(const JSONRequest& request, const Responder& respond) {
-    const auto add_etag = [this, respond, known = known_tags(request),
-                           without_bids = read_without_bids(request)](Response answer) {
-        const auto changed = answer.headers.find(changed_header);
-        const auto index = changed ? parse_number<std::uint64_t>(*changed) : std::nullopt;
-        answer.headers.remove(changed_header);
-        if (!index || answer.status != 200) return respond(std::move(answer));
-        respond(with_etag(known, without_bids, *index, [&answer] { return std::move(answer); }));
-    };
-    relay_.read_linearizable(request, Responder(lifetime_.guard(add_etag)));
+Task<> AuctionsAPI::read_forgotten(JSONRequest request, Responder respond) {
+    const bool without_bids = read_without_bids(request);
+    Response answer = co_await relay_.fetch(request);
+    const auto changed = answer.headers.find(changed_header);
+    const auto index = changed ? parse_number<std::uint64_t>(*changed) : std::nullopt;
+    answer.headers.remove(changed_header);
+    if (!index || answer.status != 200) co_return respond(std::move(answer));
+    respond(with_etag(known_tags(request), without_bids, *index,
+                      [&answer] { return std::move(answer); }));
 }
 
 void AuctionsAPI::when_current(const JSONRequest& request, const Responder& respond,

@@ -4,8 +4,8 @@
 #include <functional>
 
 #include "common/http/json_request.h"
-#include "common/runtime/lifetime.h"
 #include "common/runtime/scheduler.h"
+#include "common/runtime/task.h"
 #include "services/gateway/backend/auctions_view.h"
 #include "services/gateway/backend/write_path.h"
 #include "services/gateway/health/activity.h"
@@ -24,22 +24,22 @@ class AuctionsAPI {
         : loop_(loop), view_(view), writes_(writes), relay_(relay), activity_(activity) {}
 
     void create(const JSONRequest& request, const Responder& respond);
-    void create_many(const JSONRequest& request, const Responder& respond);
+    Task<Response> create_many(const JSONRequest& request);
     void edit(const JSONRequest& request, const Responder& respond);
     void place_bid(const JSONRequest& request, const Responder& respond);
     void place_bids(const JSONRequest& request, const Responder& respond);
     // Sends the action of a bidder, which the end of the path names.
     void send_action(const JSONRequest& request, const Responder& respond);
     void close(const JSONRequest& request, const Responder& respond);
-    AfterCheck cancel(const JSONRequest& request);
-    AfterCheck correct(const JSONRequest& request);
+    Task<Response> cancel(JSONRequest request, CallerCheck check);
+    Task<Response> correct(JSONRequest request, CallerCheck check);
 
     void list(const JSONRequest& request, const Responder& respond);
     void read(const JSONRequest& request, const Responder& respond);
 
   private:
     void send_bid(const JSONRequest& request, BidInput&& bid, const Responder& respond);
-    void read_forgotten(const JSONRequest& request, const Responder& respond);
+    Task<> read_forgotten(JSONRequest request, Responder respond);
     // Calls `render` once the view includes ?min_index= and every write that this gateway has
     // acknowledged; answers 503 when that takes too long.
     void when_current(const JSONRequest& request, const Responder& respond,
@@ -54,7 +54,7 @@ class AuctionsAPI {
     WritePath& writes_;
     RelayAPI& relay_;
     const Activity& activity_;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::gateway

@@ -11,7 +11,7 @@
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/gateway/lots/go_history.h"
-#include "services/gateway/requests/account_lookup.h"
+#include "services/gateway/requests/answers.h"
 
 namespace gavel::gateway {
 namespace {
@@ -202,8 +202,8 @@ void GoDialectHandler::list(const Responder& respond) {
     });
 }
 
-void GoDialectHandler::get_history(const JSONRequest& request, const Responder& respond) {
-    answer_go_history(scheduler_, history_, request, writes_.acknowledged_index(), respond);
+Task<Response> GoDialectHandler::get_history(const JSONRequest& request) {
+    return answer_go_history(scheduler_, history_, request, writes_.acknowledged_index());
 }
 
 }  // namespace gavel::gateway

@@ -3,6 +3,7 @@
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
 #include "common/runtime/scheduler.h"
+#include "common/runtime/task.h"
 #include "services/gateway/accounts/audit_queue.h"
 #include "services/gateway/backend/auctions_view.h"
 #include "services/gateway/backend/write_path.h"
@@ -18,7 +19,7 @@ class GoDialectHandler {
                      ServiceClient& history, AuditQueue& audit);
 
     void execute(const JSONRequest& request, const Responder& respond);
-    void get_history(const JSONRequest& request, const Responder& respond);
+    Task<Response> get_history(const JSONRequest& request);
 
   private:
     // These throw HTTPError for invalid commands.

@@ -13,6 +13,7 @@
 #include "common/http/client/forwarding.h"
 #include "services/contract/json_reader.h"
 #include "services/contract/limits.h"
+#include "services/gateway/requests/answers.h"
 
 namespace gavel::gateway {
 namespace {
@@ -105,10 +106,11 @@ class GoHistoryText {
   private:
     void add_entry(const StoredEvent& event, const char* type, const std::string& payload) {
         text_ += std::exchange(has_entries_, true) ? "," : R"({"history":[)";
-        text_.append(R"({"auction_id":)").append(event.auction_id);
-        text_.append(R"(,"event_type":")").append(type).append(R"(","payload":)");
-        append_json_string(text_, payload);
-        text_.append(R"(,"timestamp":)").append(event.timestamp).append("}");
+        JSONObject entry(text_);
+        entry.begin("auction_id") += event.auction_id;
+        entry.text("event_type", type);
+        entry.text("payload", payload);
+        entry.begin("timestamp") += event.timestamp;
     }
 
     std::string text_;
@@ -119,17 +121,20 @@ class GoHistoryText {
 // rest unread. The object keeps itself alive until it has finished.
 class FirstPosition : public StreamSink {
   public:
-    using Found = std::function<void(std::optional<std::uint64_t>)>;
+    using Found = Completion<std::optional<std::uint64_t>>;
 
     FirstPosition(Scheduler& scheduler, Found found)
         : scheduler_(scheduler), found_(std::move(found)) {}
 
-    static void find(Scheduler& scheduler, Response answer, Found found) {
-        const auto sink = std::make_shared<FirstPosition>(scheduler, std::move(found));
-        sink->self_ = sink;
-        if (answer.stream) return answer.stream(sink);
-        sink->write(std::make_shared<const std::string>(std::move(answer.body)));
-        sink->close(false);
+    // Nothing if the response is invalid.
+    static Task<std::optional<std::uint64_t>> find(Scheduler& scheduler, Response answer) {
+        return task_from<std::optional<std::uint64_t>>([&](const Found& found) {
+            const auto sink = std::make_shared<FirstPosition>(scheduler, found);
+            sink->self_ = sink;
+            if (answer.stream) return answer.stream(sink);
+            sink->write(std::make_shared<const std::string>(std::move(answer.body)));
+            sink->close(false);
+        });
     }
 
     void write(std::shared_ptr<const std::string> bytes) override {
@@ -155,7 +160,7 @@ class FirstPosition : public StreamSink {
         // Deferred, because the writer does not expect its callback to run within write().
         scheduler_.post([self = std::exchange(self_, nullptr), position] {
             if (const auto closed = std::exchange(self->on_close_, nullptr)) closed();
-            std::exchange(self->found_, nullptr)(position);
+            self->found_(position);
         });
     }
 
@@ -166,49 +171,44 @@ class FirstPosition : public StreamSink {
     std::string text_;
 };
 
-// Serves one GetHistory request. It is kept alive by its pending requests to the history service,
-// and by the callbacks of the client's sink.
+// Serves one GetHistory request. It is kept alive by the task of answer(), and then by the
+// callbacks of the client's sink and by its pending requests to the history service.
 class GoHistory : public std::enable_shared_from_this<GoHistory> {
   public:
     GoHistory(Scheduler& scheduler, ServiceClient& history, ServiceRequest all_events)
         : scheduler_(scheduler), history_(history), all_events_(std::move(all_events)) {}
 
-    void answer(const Responder& respond) {
-        ask_page(0, [self = shared_from_this(), respond](Response answer) {
-            if (answer.status != 200) return respond(std::move(answer));
-            const auto page = read_stored_page(answer.body);
-            if (!page) return respond(unreadable_answer());
-            if (page->has_next) return self->find_start(respond);
+    Task<Response> answer() {
+        const auto self = shared_from_this();
+        Response first = co_await pass_on(history_, history_name, page_request());
+        if (first.status != 200) co_return first;
+        const auto page = read_stored_page(first.body);
+        if (!page) co_return unreadable_answer();
+        if (!page->has_next) {
             for (const bool with_update : {false, true}) {
-                for (const auto& event : page->events) self->text_.add(event, with_update);
+                for (const auto& event : page->events) text_.add(event, with_update);
             }
-            self->text_.end();
-            respond(JSONResponse::rendered(200, self->text_.take()));
-        });
+            text_.end();
+            co_return JSONResponse::rendered(200, text_.take());
+        }
+        // The response is limited to the newest events, and only the history service knows where
+        // they begin. So request them all as a stream, and read just the first position.
+        ServiceRequest request = all_events_;
+        request.takes_stream = true;
+        Response all = co_await pass_on(history_, history_name, std::move(request));
+        if (all.status != 200) co_return all;
+        const auto position = co_await FirstPosition::find(scheduler_, std::move(all));
+        co_return position ? stream_after(*position - 1) : unreadable_answer();
     }
 
   private:
-    void ask_page(std::uint64_t after, std::function<void(Response)> then) {
-        ServiceRequest request = all_events_;
-        request.target +=
-            "&after=" + std::to_string(after) + "&limit=" + std::to_string(limits::go_piece_events);
-        pass_on(history_, "history service", std::move(request), std::move(then));
-    }
+    static constexpr const char* history_name = "history service";
 
-    // The response is limited to the newest events, and only the history service knows where they
-    // begin. So request them all as a stream, and read just the first position.
-    void find_start(const Responder& respond) {
+    ServiceRequest page_request() const {
         ServiceRequest request = all_events_;
-        request.takes_stream = true;
-        pass_on(history_, "history service", std::move(request),
-                [self = shared_from_this(), respond](Response answer) {
-                    if (answer.status != 200) return respond(std::move(answer));
-                    FirstPosition::find(
-                        self->scheduler_, std::move(answer),
-                        [self, respond](std::optional<std::uint64_t> first) {
-                            respond(first ? self->stream_after(*first - 1) : unreadable_answer());
-                        });
-                });
+        request.target += "&after=" + std::to_string(after_) +
+                          "&limit=" + std::to_string(limits::go_piece_events);
+        return request;
     }
 
     Response stream_after(std::uint64_t position) {
@@ -227,10 +227,12 @@ class GoHistory : public std::enable_shared_from_this<GoHistory> {
     void read_on() {
         const auto sink = sink_.lock();
         if (sink == nullptr || sink->queued_bytes() > 0 || std::exchange(is_reading_, true)) return;
-        scheduler_.post([self = shared_from_this()] {
-            self->ask_page(self->after_,
-                           [self](const Response& answer) { self->write_page(answer); });
-        });
+        scheduler_.post([self = shared_from_this()] { self->read_page(); });
+    }
+
+    void read_page() {
+        pass_on(history_, history_name, page_request(),
+                [self = shared_from_this()](const Response& answer) { self->write_page(answer); });
     }
 
     void write_page(const Response& answer) {
@@ -278,15 +280,11 @@ class GoHistory : public std::enable_shared_from_this<GoHistory> {
 
 }  // namespace
 
-Response unreadable_answer() {
-    return JSONResponse::error(502, "a service gave an answer that cannot be read");
-}
-
-void answer_go_history(Scheduler& scheduler, ServiceClient& history, const JSONRequest& request,
-                       std::uint64_t min_index, const Responder& respond) {
+Task<Response> answer_go_history(Scheduler& scheduler, ServiceClient& history,
+                                 const JSONRequest& request, std::uint64_t min_index) {
     const std::string target = "/events?shape=full&min_index=" + std::to_string(min_index);
-    std::make_shared<GoHistory>(scheduler, history, following(request, "GET", target))
-        ->answer(respond);
+    return std::make_shared<GoHistory>(scheduler, history, following(request, "GET", target))
+        ->answer();
 }
 
 }  // namespace gavel::gateway

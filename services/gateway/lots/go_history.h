@@ -6,6 +6,7 @@
 #include "common/http/json_request.h"
 #include "common/http/response.h"
 #include "common/runtime/scheduler.h"
+#include "common/runtime/task.h"
 
 namespace gavel::gateway {
 
@@ -16,10 +17,7 @@ namespace gavel::gateway {
 // A long history is read twice, a page at a time, and a page is requested when the client has taken
 // the one before. So it needs the memory of one page, and never blocks the loop for long. The
 // answer includes the log up to `min_index`. Loop thread only; borrows scheduler and client.
-void answer_go_history(Scheduler& scheduler, ServiceClient& history, const JSONRequest& request,
-                       std::uint64_t min_index, const Responder& respond);
-
-// 502, for an answer of a service that cannot be translated.
-Response unreadable_answer();
+Task<Response> answer_go_history(Scheduler& scheduler, ServiceClient& history,
+                                 const JSONRequest& request, std::uint64_t min_index);
 
 }  // namespace gavel::gateway

@@ -1,6 +1,5 @@
 #include "services/gateway/lots/images_api.h"
 
-#include <functional>
 #include <utility>
 
 #include "common/base/crypto.h"
@@ -39,6 +38,10 @@ Response jpeg_response(const std::shared_ptr<const std::string>& jpeg) {
     return JSONResponse::error(409, "this picture is damaged, so it cannot be converted to JPEG");
 }
 
+Response too_many_conversions() {
+    return JSONResponse::unavailable("too many pictures are being converted, try again");
+}
+
 }  // namespace
 
 void ImagesAPI::upload(const JSONRequest& request, const Responder& respond) {
@@ -48,14 +51,11 @@ void ImagesAPI::upload(const JSONRequest& request, const Responder& respond) {
     writes_.send(std::move(outgoing), respond);
 }
 
-void ImagesAPI::remove(const JSONRequest& request, const Responder& respond) {
+Task<Response> ImagesAPI::remove(JSONRequest request) {
     const std::string hash = hash_in_path(request);
-    writes_.send(
-        forwarded(request, "/images/" + hash, {}),
-        [finish = lifetime_.guard([this, hash] { drop(hash); }), respond](Response answer) mutable {
-            if (answer.status == 204) finish();
-            respond(std::move(answer));
-        });
+    Response answer = co_await writes_.call(forwarded(request, "/images/" + hash, ""));
+    if (answer.status == 204) drop(hash);
+    co_return answer;
 }
 
 void ImagesAPI::read(const JSONRequest& request, const Responder& respond) {
@@ -76,22 +76,21 @@ void ImagesAPI::read(const JSONRequest& request, const Responder& respond) {
     }
     auto& waiting = waiting_[hash];
     waiting.push_back(reader);
-    if (waiting.size() == 1) ask(request, hash);
+    if (waiting.size() == 1) tasks_.add(fetch(hash, request_for(request, hash)));
 }
 
-void ImagesAPI::ask(const JSONRequest& request, const std::string& hash) {
-    ++asked_;
+ServiceRequest ImagesAPI::request_for(const JSONRequest& request, const std::string& hash) const {
     ServiceRequest outgoing = forwarded(request, "/images/" + hash, {});
     outgoing.method = "GET";  // the answer to a HEAD request is kept, too
     outgoing.idempotent = true;
     outgoing.takes_stream = false;
     if (by_hash_.contains(hash)) outgoing.headers.set("If-None-Match", '"' + hash + '"');
-    auctions_.send(std::move(outgoing), lifetime_.guard([this, hash](ServiceResult result) {
-        take(hash, std::move(result));
-    }));
+    return outgoing;
 }
 
-void ImagesAPI::take(const std::string& hash, ServiceResult result) {
+Task<> ImagesAPI::fetch(std::string hash, ServiceRequest request) {
+    ++asked_;
+    ServiceResult result = co_await auctions_.call(std::move(request));
     const auto waiting = waiting_.extract(hash);
     const auto known = by_hash_.find(hash);
     const int status = result.ok() ? result.response.status : 503;
@@ -106,7 +105,7 @@ void ImagesAPI::take(const std::string& hash, ServiceResult result) {
         drop(hash);
         const Response refusal = passed_back(std::move(result), "auction service");
         for (const Reader& reader : waiting.mapped()) reader.respond(refusal);
-        return;
+        co_return;
     }
     const Image image = *by_hash_.at(hash);
     for (const Reader& reader : waiting.mapped()) answer(image, reader);
@@ -141,32 +140,30 @@ void ImagesAPI::answer(const Image& image, const Reader& reader) {
 }
 
 void ImagesAPI::convert(const Image& image, const Responder& respond) {
-    if (!converting_.contains(image.hash)) {
-        const std::function<void(const std::shared_ptr<const std::string>&)> take_result =
-            lifetime_.guard([this, hash = image.hash](const auto& jpeg) { take_jpeg(hash, jpeg); });
-        const bool is_queued =
-            converting_.size() < limits::max_image_conversions &&
-            converter_.submit([&loop = scheduler_, webp = image.bytes, take_result] {
-                const auto jpeg = std::make_shared<const std::string>(jpeg_copy_of(*webp));
-                loop.post([take_result, jpeg] { take_result(jpeg); });
-            });
-        if (!is_queued) {
-            return respond(
-                JSONResponse::unavailable("too many pictures are being converted, try again"));
-        }
+    if (converting_.size() >= limits::max_image_conversions && !converting_.contains(image.hash)) {
+        return respond(too_many_conversions());
     }
-    converting_[image.hash].push_back(respond);
+    auto& waiting = converting_[image.hash];
+    waiting.push_back(respond);
+    if (waiting.size() == 1) tasks_.add(make_jpeg(image.hash, image.bytes));
 }
 
-void ImagesAPI::take_jpeg(const std::string& hash, const std::shared_ptr<const std::string>& jpeg) {
-    const auto known = by_hash_.find(hash);
-    if (known != by_hash_.end()) {
-        known->second->jpeg = jpeg;
-        bytes_ += jpeg->size();
-        drop_least_used();
+Task<> ImagesAPI::make_jpeg(std::string hash, std::shared_ptr<const std::string> webp) {
+    const auto conversion = run_on(converter_, scheduler_, [webp] { return jpeg_copy_of(*webp); });
+    Response response;
+    try {
+        const auto jpeg = std::make_shared<const std::string>(co_await conversion);
+        if (const auto known = by_hash_.find(hash); known != by_hash_.end()) {
+            known->second->jpeg = jpeg;
+            bytes_ += jpeg->size();
+            drop_least_used();
+        }
+        response = jpeg_response(jpeg);
+    } catch (const ThreadBusy&) {
+        response = too_many_conversions();
     }
     const auto waiting = converting_.extract(hash);
-    for (const Responder& respond : waiting.mapped()) respond(jpeg_response(jpeg));
+    for (const Responder& respond : waiting.mapped()) respond(response);
 }
 
 void ImagesAPI::append_to(MetricsPage& page) const {

@@ -12,8 +12,8 @@
 #include "common/http/json_request.h"
 #include "common/http/response.h"
 #include "common/metrics/metrics_page.h"
-#include "common/runtime/lifetime.h"
 #include "common/runtime/scheduler.h"
+#include "common/runtime/task.h"
 #include "common/runtime/worker.h"
 #include "services/gateway/backend/write_path.h"
 
@@ -38,7 +38,7 @@ class ImagesAPI {
 
     void upload(const JSONRequest& request, const Responder& respond);
     void read(const JSONRequest& request, const Responder& respond);
-    void remove(const JSONRequest& request, const Responder& respond);
+    Task<Response> remove(JSONRequest request);
 
     void append_to(MetricsPage& page) const;
 
@@ -59,14 +59,16 @@ class ImagesAPI {
         bool wants_jpeg = false;
     };
 
-    void ask(const JSONRequest& request, const std::string& hash);
-    void take(const std::string& hash, ServiceResult result);
+    ServiceRequest request_for(const JSONRequest& request, const std::string& hash) const;
+    // Asks the auction service, and answers the readers that wait for this image.
+    Task<> fetch(std::string hash, ServiceRequest request);
     void keep(Image image);
     void drop(const std::string& hash);
     void drop_least_used();
     void answer(const Image& image, const Reader& reader);
     void convert(const Image& image, const Responder& respond);
-    void take_jpeg(const std::string& hash, const std::shared_ptr<const std::string>& jpeg);
+    // Converts the image, and answers the readers that wait for its JPEG.
+    Task<> make_jpeg(std::string hash, std::shared_ptr<const std::string> webp);
 
     Scheduler& scheduler_;
     ServiceClient& auctions_;
@@ -79,7 +81,7 @@ class ImagesAPI {
     std::unordered_map<std::string, std::vector<Responder>> converting_;  // likewise
     std::uint64_t requests_ = 0;
     std::uint64_t asked_ = 0;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::gateway

@@ -7,6 +7,7 @@
 #include "common/http/client/forwarding.h"
 #include "services/contract/limits.h"
 #include "services/gateway/requests/account_requests.h"
+#include "services/gateway/requests/answers.h"
 
 namespace gavel::gateway {
 namespace {
@@ -47,35 +48,26 @@ std::optional<CallerAccount> known_account(const Caller& caller) {
 
 }  // namespace
 
-void name_account(const Headers& answer, Headers& headers) {
-    for (const char* name : {account_header, unlimited_header}) {
-        if (const auto value = answer.find(name)) headers.set(name, std::string(*value));
-    }
+json CallerAccount::to_json() const {
+    json account{{"number", number},
+                 {"role", to_string(role)},
+                 {"state", to_string(state)},
+                 {"limit", limit},
+                 {"committed", committed}};
+    account.update(details);
+    if (is_for_bidding) account["for_bidding"] = true;
+    return account;
 }
 
-std::function<void(Response)> with_object(const Responder& respond, UseAnswer then) {
-    return [respond, then = std::move(then)](Response answer) {
-        if (answer.status >= 300) return respond(std::move(answer));
-        const Responder named([respond, headers = answer.headers](Response response) {
-            name_account(headers, response.headers);
-            respond(std::move(response));
-        });
-        try {
-            then(answer.body.empty() ? json::object() : parse_json(answer.body), named);
-        } catch (const HTTPError& error) {
-            named(JSONResponse::error(error));
-        } catch (const json::exception&) {
-            named(JSONResponse::error(502, "a service gave an answer that cannot be read"));
-        }
-    };
+Task<std::optional<CallerAccount>> AccountLookup::find(JSONRequest request) const {
+    if (is_known(request.caller())) co_return known_account(request.caller());
+    Response answer = co_await pass_on(auctions_, auction_service_name,
+                                       following(request, "GET", "/caller?level=linearizable"));
+    co_return parse_caller(object_for(request, std::move(answer)));
 }
 
-void AccountLookup::find(const JSONRequest& request, const Responder& respond, Found then) const {
-    if (is_known(request.caller())) return then(known_account(request.caller()), respond);
-    pass_on(auctions_, "auction service", following(request, "GET", "/caller?level=linearizable"),
-            with_object(respond, [then = std::move(then)](const json& caller, const auto& answer) {
-                then(parse_caller(caller), answer);
-            }));
+Task<std::optional<CallerAccount>> AccountLookup::guess(const JSONRequest& request) const {
+    return task_from<std::optional<CallerAccount>>([&](const auto& done) { guess(request, done); });
 }
 
 void AccountLookup::guess(const JSONRequest& request,

@@ -6,6 +6,7 @@
 
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
+#include "common/runtime/task.h"
 #include "services/contract/account.h"
 
 namespace gavel::gateway {
@@ -34,43 +35,32 @@ struct CallerAccount {
     }
     bool is_at_desk() const { return works_at_desk(role) && state == AccountState::active; }
     bool is_operator() const { return role == Role::manager && state == AccountState::active; }
+    // As the caller reads it, without the name.
+    nlohmann::json to_json() const;
 };
+
+// Ends when the route table has admitted the caller, and never if it refuses the caller
+// (routes/route.h). The result is the caller's account, which only a route for guests can lack.
+using CallerCheck = Task<std::optional<CallerAccount>>;
 
 // Finds the accounts of callers. Only the auction service knows which credentials are valid, so the
 // gateway asks it for each request whose answer depends on the caller's role. Requests that write
-// to the log need no lookup: the auction service checks them. Loop thread only; borrows the client,
-// also for callbacks that run after this was destroyed.
+// to the log need no lookup: the auction service checks them. Loop thread only; borrows the client.
 class AccountLookup {
   public:
-    // This `respond` adds the account to the answer (account_header).
-    using Found =
-        std::function<void(const std::optional<CallerAccount>& caller, const Responder& respond)>;
-
     explicit AccountLookup(ServiceClient& auctions) : auctions_(auctions) {}
 
-    // Calls `then` with the caller's account, or with nothing if the request has no credential. An
-    // invalid credential and a failure of the auction service are answered here. `then` may throw
-    // HTTPError.
-    void find(const JSONRequest& request, const Responder& respond, Found then) const;
+    // The caller's account, which the response then names; nothing if the request has no
+    // credential. Throws HTTPError for an invalid credential, or if the auction service fails.
+    Task<std::optional<CallerAccount>> find(JSONRequest request) const;
     // For decisions that must not fail with the auction service: an unknown caller has no account.
+    Task<std::optional<CallerAccount>> guess(const JSONRequest& request) const;
+    // The same for an event stream. `then` may run after this object was destroyed.
     void guess(const JSONRequest& request,
                std::function<void(const std::optional<CallerAccount>&)> then) const;
 
   private:
     ServiceClient& auctions_;
 };
-
-// The work of a route, which runs once the route table has admitted the caller (routes/route.h).
-// `caller` has a value unless the route admits guests. It may throw HTTPError.
-using AfterCheck = AccountLookup::Found;
-
-// A callback for a service's answer. `then` gets its JSON object, and must answer to the responder,
-// which adds the account of the service's answer (account_header). Any answer but 2xx goes to the
-// client. `then` may throw HTTPError.
-using UseAnswer = std::function<void(const nlohmann::json& object, const Responder& respond)>;
-std::function<void(Response)> with_object(const Responder& respond, UseAnswer then);
-
-// Copies the headers for the ports from a service's answer: account_header and unlimited_header.
-void name_account(const Headers& answer, Headers& headers);
 
 }  // namespace gavel::gateway

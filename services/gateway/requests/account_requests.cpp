@@ -3,7 +3,7 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
-#include "common/http/invalid_field.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/gateway/requests/attempt.h"
 
@@ -24,16 +24,19 @@ std::string account_path(AccountNumber account) {
 std::int64_t read_lifetime(const JSONRequest& request, std::int64_t now_us, std::int64_t default_s,
                            std::int64_t max_s) {
     constexpr std::int64_t day_s = 86'400;
-    const json& object = request.object();
-    const auto found = object.find("expires_at");
-    if (found == object.end() || found->is_null() || is_done(request)) return default_s;
-    if (!found->is_number()) throw invalid_field("expires_at", "expires_at must be a Unix time");
-    const double seconds = found->get<double>() - static_cast<double>(now_us) / 1e6;
+    const auto expiry = Fields(request.object()).find("expires_at");
+    if (!expiry || is_done(request)) return default_s;
+    if (!expiry->value.is_number()) throw expiry->refusal("expires_at must be a Unix time");
+    const double seconds = expiry->value.get<double>() - static_cast<double>(now_us) / 1e6;
     if (!(seconds > 0 && seconds <= static_cast<double>(max_s))) {
-        throw invalid_field("expires_at", "expires_at must be in the future, and at most " +
-                                              std::to_string(max_s / day_s) + " days from now");
+        throw expiry->refusal("expires_at must be in the future, and at most " +
+                              std::to_string(max_s / day_s) + " days from now");
     }
     return static_cast<std::int64_t>(std::ceil(seconds));
+}
+
+bool read_optional_flag(const json& object, const char* name) {
+    return object.contains(name) && Field{object[name], name}.flag();
 }
 
 json members(const json& object, std::initializer_list<const char*> names) {

@@ -2,34 +2,11 @@
 
 #include <algorithm>
 #include <string_view>
-#include <utility>
 
 #include "common/http/client/forwarding.h"
 #include "services/contract/json_reader.h"
 
 namespace gavel::gateway {
-namespace {
-
-void note_next_page(Response& page) {
-    if (page.status != 200 || page.headers.find(next_header)) return;
-    JSONReader in(page.body);
-    std::string_view next = "null";
-    in.object([&](std::string_view name) {
-        const std::string_view value = in.raw();
-        if (name == "next") next = value;
-    });
-    in.end();
-    if (!in.ok()) return;
-    // `next` is a string if it is an auction's id, and a number otherwise.
-    JSONReader as_text(next);
-    JSONReader as_number(next);
-    const auto text = as_text.text_or_null();
-    const auto number = as_number.whole();
-    if (as_text.ok() && text) page.headers.set(next_header, *text);
-    if (as_number.ok()) page.headers.set(next_header, std::to_string(number));
-}
-
-}  // namespace
 
 void add_location(Response& response) {
     const auto path = response.headers.find("Location");
@@ -53,11 +30,24 @@ void add_link(Response& response, const std::string& target) {
     response.headers.set("Link", link + "after=" + after + R"(>; rel="next")");
 }
 
-std::function<void(Response)> noting_next_page(const Responder& respond) {
-    return [respond](Response page) {
-        note_next_page(page);
-        respond(std::move(page));
-    };
+Response with_next_page(Response page) {
+    if (page.status != 200 || page.headers.find(next_header)) return page;
+    JSONReader in(page.body);
+    std::string_view next = "null";
+    in.object([&](std::string_view name) {
+        const std::string_view value = in.raw();
+        if (name == "next") next = value;
+    });
+    in.end();
+    if (!in.ok()) return page;
+    // `next` is a string if it is an auction's id, and a number otherwise.
+    JSONReader as_text(next);
+    JSONReader as_number(next);
+    const auto text = as_text.text_or_null();
+    const auto number = as_number.whole();
+    if (as_text.ok() && text) page.headers.set(next_header, *text);
+    if (as_number.ok()) page.headers.set(next_header, std::to_string(number));
+    return page;
 }
 
 }  // namespace gavel::gateway

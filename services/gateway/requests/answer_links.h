@@ -1,6 +1,5 @@
 #pragma once
 
-#include <functional>
 #include <string>
 
 #include "common/http/response.h"
@@ -15,8 +14,8 @@ void add_location(Response& response);
 // this page, with another `after`. An empty header marks the last page.
 void add_link(Response& response, const std::string& target);
 
-// A callback for a page of a list. If the service has not sent next_header, it takes the header
-// from the page's member `next`.
-std::function<void(Response)> noting_next_page(const Responder& respond);
+// For a page of a list. If the service has not sent next_header, this takes the header from the
+// page's member `next`.
+Response with_next_page(Response page);
 
 }  // namespace gavel::gateway

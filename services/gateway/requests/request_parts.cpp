@@ -23,12 +23,14 @@ bool asks_as_guest(const JSONRequest& request) {
     return request.query_number("as_guest", 1) == 1U;
 }
 
-void answering_refusals(const Responder& respond, const std::function<void()>& work) {
-    try {
-        work();
-    } catch (const HTTPError& error) {
-        respond(JSONResponse::error(error));
-    }
+JSONRequest from_house(JSONRequest request) {
+    request.set_caller({.is_house = true});
+    return request;
+}
+
+JSONRequest from_nobody(JSONRequest request) {
+    request.set_caller({});
+    return request;
 }
 
 Headers known_tags(const JSONRequest& request) {

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <string>
 
 #include "common/http/headers.h"
@@ -19,8 +18,9 @@ std::string path_after_api(const JSONRequest& request);
 // HTTPError 400.
 bool asks_as_guest(const JSONRequest& request);
 
-// Runs `work`, and responds with the HTTPError that it may throw.
-void answering_refusals(const Responder& respond, const std::function<void()>& work);
+// The same request with another caller, for a step that the client's credential must not decide.
+JSONRequest from_house(JSONRequest request);
+JSONRequest from_nobody(JSONRequest request);
 
 // A copy of only the client's If-None-Match header, for a read that outlives its request.
 Headers known_tags(const JSONRequest& request);

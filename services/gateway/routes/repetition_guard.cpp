@@ -3,13 +3,15 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <utility>
 
 #include "common/base/crypto.h"
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
+#include "common/logging/logging.h"
+#include "services/gateway/requests/answers.h"
 #include "services/gateway/requests/attempt.h"
-#include "services/gateway/requests/request_parts.h"
 
 namespace gavel::gateway {
 namespace {
@@ -45,6 +47,11 @@ Success success_of(const Response& response, std::string_view member) {
     return success;
 }
 
+// All zero if no attempt has succeeded.
+Success success_in(const json& notes) {
+    return Success::unpacked(notes.value("result", std::int64_t{0}));
+}
+
 // The response to a repetition, if the row has no action for it.
 Response remembered_response(const Success& success, std::string_view member) {
     if (success.status == 204) return no_content();
@@ -68,15 +75,6 @@ std::string keyed_hash(const std::string& secret, const std::string& text) {
 
 }  // namespace
 
-struct RepetitionGuard::Job {
-    const Route& row;
-    JSONRequest request;
-    Responder respond;
-    Run run;
-    std::string identity;  // the client's key, the path and the body
-    std::string key;       // its keyed hash
-};
-
 RepetitionGuard::RepetitionGuard(Host& host, WritePath& writes, const std::string& cluster_secret)
     : host_(host),
       writes_(writes),
@@ -87,103 +85,92 @@ bool RepetitionGuard::has_key(const JSONRequest& request) {
     return !request.header("Idempotency-Key").value_or("").empty();
 }
 
-void RepetitionGuard::answer(const Route& row, const JSONRequest& request, const Responder& respond,
-                             Run run) {
+Task<Response> RepetitionGuard::answer(const Route& row, const JSONRequest& request, Run run) {
     std::string_view path = request.path();
     if (path.ends_with('/')) path.remove_suffix(1);
     std::string identity(request.header("Idempotency-Key").value_or(""));
     identity += '\n' + request.method() + ' ' + std::string(path) + '\n' + canonical_body(request);
-    std::string key = keyed_hash(secret_, "request key\n" + identity);
+    const std::string key = keyed_hash(secret_, "request key\n" + identity);
     auto& queue = queues_[key];
     if (queue.size() >= max_simultaneous_repetitions) {
-        return respond(JSONResponse::unavailable("this request is being carried out, try again"));
+        return ready<Response>(
+            JSONResponse::unavailable("this request is being carried out, try again"));
     }
-    queue.push_back(std::make_shared<Job>(
-        Job{row, request, respond, std::move(run), std::move(identity), std::move(key)}));
-    if (queue.size() == 1) begin(std::shared_ptr(queue.front()));
+    return task_from<Response>([&](const Completion<Response>& respond) {
+        queue.push_back({&row, request, std::move(run), std::move(identity), key, respond});
+        if (queue.size() == 1) tasks_.add(serve(key));
+    });
 }
 
-// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
-void RepetitionGuard::begin(const std::shared_ptr<Job>& job) {
-    const Responder respond(lifetime_.guard([this, job](Response response) {
-        job->respond(std::move(response));
-        begin_next(job->key);
-    }));
-    last_time_ms_ = std::max(host_.wall_clock_us() / 1'000, last_time_ms_ + 1);
-    const json note{{"time_ms", last_time_ms_},
-                    {"returns_secret", job->row.repetition.returns_secret}};
-    ServiceRequest outgoing = following(job->request, "POST", "/requests/begin", json_text(note));
-    add_key(outgoing, job->request, job->key);
-    writes_.send(std::move(outgoing), lifetime_.guard([this, job, respond](Response begun) {
-        if (begun.status != 404) {
-            return with_object(
-                respond, std::bind_front(&RepetitionGuard::attempt, this, job))(std::move(begun));
+Task<> RepetitionGuard::serve(std::string key) {
+    while (!queues_.at(key).empty()) {
+        Response response;
+        try {
+            response = co_await or_refusal(carry_out(queues_.at(key).front()));
+        } catch (...) {
+            // The repetitions that wait must still be served.
+            response =
+                response_to_exception(*service_logger("gateway"), queues_.at(key).front().request);
         }
-        // A node does not know the notes yet, so the route ignores the key, as its release does.
-        answering_refusals(respond, [&] { job->run(job->row.action, job->request, respond); });
-    }));
+        queues_.at(key).front().respond(std::move(response));
+        queues_.at(key).pop_front();
+    }
+    queues_.erase(key);
 }
 
-void RepetitionGuard::attempt(const std::shared_ptr<Job>& job, const json& notes,
-                              const Responder& respond) {
+Task<Response> RepetitionGuard::carry_out(Job job) {
+    const Repetition& repetition = job.row->repetition;
+    last_time_ms_ = std::max(host_.wall_clock_us() / 1'000, last_time_ms_ + 1);
+    const json beginning{{"time_ms", last_time_ms_}, {"returns_secret", repetition.returns_secret}};
+    Response begun = co_await send_note(job.request, "/requests/begin", job.key, beginning);
+    // A node does not know the notes yet, so the route ignores the key, as its release does.
+    if (begun.status == 404) co_return co_await job.run(job.row->action, job.request);
+    const json notes = object_for(job.request, std::move(begun));
+    const JSONRequest attempt = attempt_at(job, notes);
+
+    if (is_done(attempt)) {
+        const Success success = success_in(notes);
+        const RouteAction* action = repetition.answer ? &*repetition.answer : nullptr;
+        if (repetition.runs_action) action = &job.row->action;
+        Response replay = remembered_response(success, repetition.remembered);
+        if (action != nullptr && !success.is_empty) replay = co_await job.run(*action, attempt);
+        if (replay.status < 300) replay.headers.set(replayed_header, "true");
+        co_return replay;
+    }
+
+    const std::string end_key = notes.at("end_key");
+    Response response = co_await job.run(job.row->action, attempt);
+    if (response.status >= 300) co_return response;
+    const json result{{"result", success_of(response, repetition.remembered).packed()}};
+    const Response noted = co_await send_note(job.request, "/requests/end", end_key, result);
+    // The request has taken effect, so the client receives the response even if the note fails. A
+    // secret is withheld, though: the next attempt may set it again, and must not revive one that
+    // is known.
+    if (noted.status < 500 || !repetition.returns_secret) co_return response;
+    co_return JSONResponse::error(504, "repeat the request with its key to receive its result");
+}
+
+JSONRequest RepetitionGuard::attempt_at(const Job& job, const json& notes) const {
     const auto known = std::make_shared<Attempt>();
     known->began_ms = notes.at("time_ms");
     known->is_first = notes.at("is_first");
     const std::string beginning = json_text(notes.at("index")) + '-' + json_text(notes["time_ms"]);
-    known->step_key = job->key + '-' + beginning;
+    known->step_key = job.key + '-' + beginning;
     known->seed = keyed_hash(secret_, "request seed\n" + beginning + '\n' +
-                                          to_header(job->request.caller()) + '\n' + job->identity);
+                                          to_header(job.request.caller()) + '\n' + job.identity);
     known->is_done = notes.contains("result");
-    const Success success = Success::unpacked(notes.value("result", std::int64_t{0}));
-    known->remembered = success.remembered;
-    JSONRequest request = job->request;
+    known->remembered = success_in(notes).remembered;
+    JSONRequest request = job.request;
     request.headers().remove("Idempotency-Key");
     request.set_context(known);
-
-    if (!known->is_done) {
-        const Responder noting(lifetime_.guard(
-            [this, job, key = notes.at("end_key").get<std::string>(), respond](Response response) {
-                if (response.status >= 300) return respond(std::move(response));
-                end(job, key, respond, std::move(response));
-            }));
-        return answering_refusals(noting, [&] { job->run(job->row.action, request, noting); });
-    }
-    const Responder replaying([respond](Response response) {
-        if (response.status < 300) response.headers.set(replayed_header, "true");
-        respond(std::move(response));
-    });
-    const Repetition& repetition = job->row.repetition;
-    const RouteAction* action = repetition.answer ? &*repetition.answer : nullptr;
-    if (repetition.runs_action) action = &job->row.action;
-    if (action == nullptr || success.is_empty) {
-        return replaying(remembered_response(success, repetition.remembered));
-    }
-    answering_refusals(replaying, [&] { job->run(*action, request, replaying); });
+    return request;
 }
 
-// The request has taken effect, so the client receives the response even if the note fails. A
-// secret is withheld, though: the next attempt may set it again, and must not revive one that is
-// known.
-void RepetitionGuard::end(const std::shared_ptr<Job>& job, const std::string& key,
-                          const Responder& respond, Response success) {
-    const json note{{"result", success_of(success, job->row.repetition.remembered).packed()}};
-    ServiceRequest outgoing = following(job->request, "POST", "/requests/end", json_text(note));
-    add_key(outgoing, job->request, key);
-    const auto answer = [respond, has_secret = job->row.repetition.returns_secret,
-                         waiting = std::make_shared<Response>(std::move(success))](
-                            const Response& noted) {
-        if (noted.status < 500 || !has_secret) return respond(std::move(*waiting));
-        respond(JSONResponse::error(504, "repeat the request with its key to receive its result"));
-    };
-    writes_.send(std::move(outgoing), answer);
-}
-// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
-
-void RepetitionGuard::begin_next(const std::string& key) {
-    const auto queue = queues_.find(key);
-    queue->second.pop_front();
-    if (!queue->second.empty()) return begin(std::shared_ptr(queue->second.front()));
-    queues_.erase(queue);
+Task<Response> RepetitionGuard::send_note(const JSONRequest& request, const char* path,
+                                          const std::string& key, const json& note) {
+    ServiceRequest outgoing = following(request, "POST", path, json_text(note));
+    add_key(outgoing, request, key);
+    return writes_.call(std::move(outgoing));
 }
 
 }  // namespace gavel::gateway

@@ -4,14 +4,12 @@
 #include <deque>
 #include <functional>
 #include <map>
-#include <memory>
 #include <string>
 
 #include "common/host/host.h"
 #include "common/http/json_request.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/gateway/backend/write_path.h"
-#include "services/gateway/requests/account_lookup.h"
 #include "services/gateway/routes/route.h"
 
 namespace gavel::gateway {
@@ -33,32 +31,40 @@ namespace gavel::gateway {
 // Loop thread only; borrows the host and the write path.
 class RepetitionGuard {
   public:
-    // Runs an action of the row for a caller whom the row admits. May throw HTTPError.
-    using Run = std::function<void(const RouteAction&, const JSONRequest&, const Responder&)>;
+    // Runs an action of the row for a caller whom the row admits.
+    using Run = std::function<Task<Response>(const RouteAction&, const JSONRequest&)>;
 
     RepetitionGuard(Host& host, WritePath& writes, const std::string& cluster_secret);
 
     static bool has_key(const JSONRequest& request);
     // REQUIRES: has_key(request), and the caller has an account or is the house
-    void answer(const Route& row, const JSONRequest& request, const Responder& respond, Run run);
+    Task<Response> answer(const Route& row, const JSONRequest& request, Run run);
 
   private:
-    struct Job;
+    struct Job {
+        const Route* row;
+        JSONRequest request;
+        Run run;
+        std::string identity;  // the client's key, the path and the body
+        std::string key;       // its keyed hash
+        Completion<Response> respond;
+    };
 
-    void begin(const std::shared_ptr<Job>& job);
-    void attempt(const std::shared_ptr<Job>& job, const nlohmann::json& notes,
-                 const Responder& respond);
-    void end(const std::shared_ptr<Job>& job, const std::string& key, const Responder& respond,
-             Response success);
-    void begin_next(const std::string& key);
+    // Carries out the jobs with this key, until there are none.
+    Task<> serve(std::string key);
+    Task<Response> carry_out(Job job);
+    // The request that the action receives. `notes` is the response to the note `begin`.
+    JSONRequest attempt_at(const Job& job, const nlohmann::json& notes) const;
+    Task<Response> send_note(const JSONRequest& request, const char* path, const std::string& key,
+                             const nlohmann::json& note);
 
     Host& host_;
     WritePath& writes_;
     const std::string secret_;
     std::int64_t last_time_ms_ = 0;  // no two requests get the same time, since it can become an id
     // The requests with the same key run one after another; the first of each queue is running.
-    std::map<std::string, std::deque<std::shared_ptr<Job>>> queues_;
-    Lifetime lifetime_;
+    std::map<std::string, std::deque<Job>> queues_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::gateway

@@ -27,13 +27,14 @@ class InvoicesAPI;
 class RelayAPI;
 class SettlementAPI;
 class SetupAPI;
+class SignInAPI;
 class StreamAPI;
 class WebhooksAPI;
 
 // The objects that answer the routes. Those without a route on a port may be null there.
 using APIs = std::tuple<AccountsAPI*, CredentialsAPI*, AuctionsAPI*, GoDialectHandler*, HouseAPI*,
-                        ImagesAPI*, InvoicesAPI*, RelayAPI*, SettlementAPI*, SetupAPI*, StreamAPI*,
-                        WebhooksAPI*>;
+                        ImagesAPI*, InvoicesAPI*, RelayAPI*, SettlementAPI*, SetupAPI*, SignInAPI*,
+                        StreamAPI*, WebhooksAPI*>;
 
 class Roles {
   public:
@@ -77,16 +78,24 @@ inline constexpr bool passes_keys_to_log =
     std::same_as<API, AuctionsAPI> || std::same_as<API, GoDialectHandler> ||
     std::same_as<API, ImagesAPI> || std::same_as<API, InvoicesAPI> || std::same_as<API, RelayAPI>;
 
-// The member function that answers a route. It has one of three forms:
+// The member function that answers a route. It has one of four forms:
 //
 //     Response read(const JSONRequest&);
+//     Task<Response> read(JSONRequest);
 //     void read(const JSONRequest&, const Responder&);
-//     AfterCheck read(const JSONRequest&);
+//     Task<Response> read(JSONRequest, CallerCheck check);
 //
-// The first two run after the gateway has checked the caller. The third runs before: it throws
-// HTTPError for a malformed request, and returns the work, which gets the caller's account. Only
-// the work has a responder, so no form can answer a caller that the table refuses.
+// The first three run after the gateway has checked the caller. The third is for a bid and for
+// other frequent requests with one step, since it costs no task in a row that needs no check.
+//
+// The fourth begins before the check. It throws HTTPError for a malformed request, and then awaits
+// `check`, before any other step. The gateway uses its result only after it has admitted the
+// caller, so no form can answer a caller that the table refuses.
 struct RouteAction {
+    using Answer = std::function<void(const APIs&, const JSONRequest&, const Responder&)>;
+    using TaskWithCheck =
+        std::function<Task<Response>(const APIs&, const JSONRequest&, CallerCheck)>;
+
     template <class API, std::derived_from<Response> Result>
     RouteAction(Result (API::*member)(const JSONRequest&))
         : answer([member](const APIs& apis, const JSONRequest& request, const Responder& respond) {
@@ -99,19 +108,30 @@ struct RouteAction {
               (std::get<API*>(apis)->*member)(request, respond);
           }),
           passes_key(passes_keys_to_log<API>) {}
-    template <class API>
-    RouteAction(AfterCheck (API::*member)(const JSONRequest&))
-        : prepare([member](const APIs& apis, const JSONRequest& request) {
+    // `Request` is JSONRequest for a coroutine, and else a reference to it.
+    template <class API, class Request>
+    RouteAction(Task<Response> (API::*member)(Request))
+        : task([member](const APIs& apis, const JSONRequest& request) {
               return (std::get<API*>(apis)->*member)(request);
           }),
           passes_key(passes_keys_to_log<API>) {}
-    explicit RouteAction(std::function<AfterCheck(const APIs&, const JSONRequest&)> action)
-        : prepare(std::move(action)) {}
+    template <class API>
+    RouteAction(Task<Response> (API::*member)(JSONRequest, CallerCheck))
+        : task_with_check(
+              [member](const APIs& apis, const JSONRequest& request, CallerCheck check) {
+                  return (std::get<API*>(apis)->*member)(request, std::move(check));
+              }),
+          passes_key(passes_keys_to_log<API>) {}
+    explicit RouteAction(Answer action) : answer(std::move(action)) {}
+    explicit RouteAction(TaskWithCheck action) : task_with_check(std::move(action)) {}
 
-    // Exactly one of them is set.
-    std::function<void(const APIs&, const JSONRequest&, const Responder&)> answer;
-    std::function<AfterCheck(const APIs&, const JSONRequest&)> prepare;
+    // Exactly one of these three is set.
+    Answer answer;
+    std::function<Task<Response>(const APIs&, const JSONRequest&)> task;
+    TaskWithCheck task_with_check;
     bool passes_key = false;
+    // Only for the fourth form; see Deadline.
+    bool has_deadline = false;
 };
 
 // How a RepetitionGuard responds to the repetition of a successful write. By default it repeats the

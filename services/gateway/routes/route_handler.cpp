@@ -2,11 +2,13 @@
 
 #include <cstddef>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "services/contract/api/unknown_names.h"
+#include "services/gateway/requests/answers.h"
 
 namespace gavel::gateway {
 namespace {
@@ -46,11 +48,22 @@ void check_caller(const Callers& callers, AccessMode access,
     }
 }
 
-AfterCheck work_of(const RouteAction& action, const APIs& apis, const JSONRequest& request) {
-    if (action.prepare) return action.prepare(apis, request);
-    return [&action, &apis, request](const auto&, const Responder& respond) {
-        action.answer(apis, request, respond);
-    };
+// An action that takes a Responder, as a task.
+Task<Response> task_of(const RouteAction::Answer& answer, const APIs& apis,
+                       const JSONRequest& request) {
+    return task_from<Response>([&](const Completion<Response>& done) {
+        const Responder respond(done);
+        try {
+            answer(apis, request, respond);
+        } catch (...) {
+            respond(Response());  // nobody reads it, but a Responder without a response is logged
+            throw;
+        }
+    });
+}
+
+bool has_ended(const Task<Response>& task) {
+    return task.operator co_await().await_ready();
 }
 
 std::vector<api::Ignored> ignored_names(const Route& row, const api::Operation* operation,
@@ -63,14 +76,18 @@ std::vector<api::Ignored> ignored_names(const Route& row, const api::Operation* 
 
 }  // namespace
 
-RouteHandler::RouteHandler(std::vector<Route> routes, APIs apis, const AccountLookup& lookup,
-                           AccessMode access, RepetitionGuard* repetitions)
+RouteHandler::RouteHandler(Scheduler& loop, std::vector<Route> routes, APIs apis,
+                           const AccountLookup& lookup, AccessMode access,
+                           RepetitionGuard* repetitions)
     : JSONRequestHandler("gateway"),
+      loop_(loop),
       routes_(std::move(routes)),
       apis_(std::move(apis)),
       lookup_(lookup),
       access_(access),
-      repetitions_(repetitions) {
+      repetitions_(repetitions),
+      deadline_(loop) {
+    request_tasks().answer_unreadable_json_with(unreadable_message);
     for (const Route& row : routes_) {
         // Only the pages that show the document are missing from it.
         const api::Operation* const operation = api::find_operation(row.method, row.pattern);
@@ -79,62 +96,91 @@ RouteHandler::RouteHandler(std::vector<Route> routes, APIs apis, const AccountLo
     }
 }
 
-// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
 void RouteHandler::answer(const Route& row, const api::Operation* operation,
                           const JSONRequest& request, const Responder& respond) const {
     if (row.callers.needs_credential_first) require_credential(request);
     if (row.body_check == Route::BodyCheck::usual) limit_json_values(request);
     const bool needs_guard = !row.action.passes_key && operation != nullptr && operation->takes_key;
-    if (needs_guard && RepetitionGuard::has_key(request)) {
-        return answer_once(row, operation, request, respond);
-    }
+    const bool is_guarded = needs_guard && RepetitionGuard::has_key(request);
     const bool needs_no_check =
         row.callers.guests == Guests::always || row.callers.is_checked_by_auction_service;
-    if (needs_no_check && row.action.answer) {
+    if (needs_no_check && !is_guarded && !row.action.task_with_check) {
         auto ignored = ignored_names(row, operation, request);
-        if (ignored.empty()) return row.action.answer(apis_, request, respond);
+        if (ignored.empty()) return answer_unchecked(row.action, request, respond);
         return api::with_warnings(std::move(ignored), respond, [&](const Responder& warning) {
-            row.action.answer(apis_, request, warning);
+            answer_unchecked(row.action, request, warning);
         });
     }
-    AfterCheck after_check;
-    try {
-        after_check = work_of(row.action, apis_, request);
-    } catch (const HTTPError& error) {
-        // A field may be missing because its name is misspelt.
-        Response refusal = JSONResponse::error(error);
-        api::add_warnings(refusal.headers, ignored_names(row, operation, request));
-        return respond(std::move(refusal));
-    }
-    // A caller whom the row does not admit learns that before the names are checked.
-    auto check = [this, &row, operation, request, work = std::move(after_check)](
-                     const auto& caller, const Responder& named) {
-        check_caller(row.callers, access_, caller);
-        api::with_warnings(ignored_names(row, operation, request), named,
-                           [&](const Responder& warning) { work(caller, warning); });
-    };
-    lookup_.find(request, respond, lifetime_.guard(std::move(check)));
+    request_tasks().answer(
+        request, respond, [this, &row, operation, is_guarded](const JSONRequest& own) {
+            const bool begins_first = row.action.task_with_check && !is_guarded;
+            return begins_first ? begin_and_check(&row, operation, own)
+                                : check_and_run(&row, operation, own, is_guarded);
+        });
 }
 
-// The caller is checked also where the auction service would do so, unless that service sees each
-// repetition.
-void RouteHandler::answer_once(const Route& row, const api::Operation* operation,
-                               const JSONRequest& request, const Responder& respond) const {
-    auto check = [this, &row, operation, request](const auto& caller, const Responder& named) {
-        const bool is_checked_later =
-            row.callers.is_checked_by_auction_service && row.repetition.runs_action;
-        if (!caller || !is_checked_later) check_caller(row.callers, access_, caller);
-        const auto run = [this, caller](const RouteAction& action, const JSONRequest& attempt,
-                                        const Responder& answer) {
-            work_of(action, apis_, attempt)(caller, answer);
-        };
-        api::with_warnings(
-            ignored_names(row, operation, request), named,
-            [&](const Responder& warning) { repetitions_->answer(row, request, warning, run); });
-    };
-    lookup_.find(request, respond, lifetime_.guard(std::move(check)));
+void RouteHandler::answer_unchecked(const RouteAction& action, const JSONRequest& request,
+                                    const Responder& respond) const {
+    if (action.answer) return action.answer(apis_, request, respond);
+    request_tasks().answer(request, respond, [this, &action](const JSONRequest& own) {
+        return action.task(apis_, own);
+    });
 }
-// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
+
+Task<Response> RouteHandler::check_and_run(const Route* row, const api::Operation* operation,
+                                           JSONRequest request, bool is_guarded) const {
+    const auto caller = co_await lookup_.find(request);
+    // The guard responds to most repetitions itself. So the caller is checked also where the
+    // auction service would do so, unless that service sees each repetition.
+    const bool is_checked_later =
+        is_guarded && row->callers.is_checked_by_auction_service && row->repetition.runs_action;
+    if (!caller || !is_checked_later) check_caller(row->callers, access_, caller);
+    // A caller whom the row does not admit learns that before the names are checked.
+    auto ignored = ignored_names(*row, operation, request);
+    const auto run_action = [this, caller](const RouteAction& action, const JSONRequest& attempt) {
+        return run(&action, attempt, caller);
+    };
+    Task<Response> work = is_guarded ? repetitions_->answer(*row, request, run_action)
+                                     : run_action(row->action, request);
+    co_return co_await with_warnings(std::move(ignored), std::move(work));
+}
+
+Task<Response> RouteHandler::begin_and_check(const Route* row, const api::Operation* operation,
+                                             JSONRequest request) const {
+    const std::int64_t began_us = loop_.now_us();
+    std::optional<Completion<std::optional<CallerAccount>>> admit;
+    Task<Response> work = row->action.task_with_check(
+        apis_, request,
+        task_from<std::optional<CallerAccount>>([&](const auto& done) { admit.emplace(done); }));
+    if (has_ended(work)) {
+        // A field may be missing because its name is misspelt.
+        Response refusal =
+            co_await with_warnings(ignored_names(*row, operation, request), std::move(work));
+        if (refusal.status < 400) throw std::logic_error("the action has not awaited its check");
+        co_return refusal;
+    }
+    const auto caller = co_await lookup_.find(request);
+    check_caller(row->callers, access_, caller);
+    auto ignored = ignored_names(*row, operation, request);
+    (*admit)(caller);
+    co_return co_await with_warnings(std::move(ignored),
+                                     in_time(row->action, std::move(work), began_us));
+}
+
+Task<Response> RouteHandler::run(const RouteAction* action, JSONRequest request,
+                                 std::optional<CallerAccount> caller) const {
+    if (action->answer) co_return co_await task_of(action->answer, apis_, request);
+    if (action->task) co_return co_await action->task(apis_, request);
+    const std::int64_t began_us = loop_.now_us();
+    Task<Response> work = action->task_with_check(apis_, request, ready(std::move(caller)));
+    co_return co_await in_time(*action, std::move(work), began_us);
+}
+
+Task<Response> RouteHandler::in_time(const RouteAction& action, Task<Response> work,
+                                     std::int64_t began_us) const {
+    if (action.has_deadline) return deadline_.limit(std::move(work), began_us);
+    return work;
+}
 
 void RouteHandler::require_credential(const JSONRequest& request) const {
     if (access_ == AccessMode::accounts && !request.caller().has_credential()) {

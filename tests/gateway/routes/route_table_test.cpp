@@ -216,6 +216,77 @@ TEST_CASE("route table: a malformed request is refused before its caller, where 
     CHECK(status_of("GET", "/api/audit?limit=x") == 401);
 }
 
+// Actions that begin before the check of their caller, and count what they do after it.
+struct EarlyActions {
+    static Task<Response> careful(EarlyActions* self, CallerCheck check) {
+        co_await check;
+        co_await step(self);
+        ++self->finished;
+        co_return no_content();
+    }
+    static Task<> step(EarlyActions* self) {
+        return task_from([self](const Completion<>& done) { self->steps.push_back(done); });
+    }
+    static Task<Response> careless(EarlyActions* self, bool waits) {
+        if (waits) co_await step(self);
+        co_return no_content();
+    }
+
+    EarlyActions() : handler(scheduler, rows(), {}, lookup, AccessMode::accounts) {}
+    std::vector<Route> rows() {
+        RouteAction action([this](const APIs&, const JSONRequest& request, CallerCheck check) {
+            if (request.query("careless")) return careless(this, request.query("careless") == "1");
+            return careful(this, std::move(check));
+        });
+        action.has_deadline = true;
+        const RoutePolicy policy = internal(AnsweredBy::receiver);
+        return {{"GET", "/early", {.roles = {Role::manager}}, policy, action}};
+    }
+    auto ask(const std::string& query) {
+        return testing::ask(handler, "GET", "/early" + query, "",
+                            {{"Authorization", "Bearer gavel_x"}});
+    }
+    void find_caller(const char* role) {
+        const json caller{
+            {"account", 7}, {"role", role}, {"state", "active"}, {"limit", 0}, {"committed", 0}};
+        auctions.answer(200, json_text(caller), {{account_header, "7"}});
+    }
+
+    testing::ManualScheduler scheduler;
+    testing::FakeServiceClient auctions;
+    AccountLookup lookup{auctions};
+    std::vector<Completion<>> steps;
+    int finished = 0;
+    RouteHandler handler;
+};
+
+TEST_CASE("route table: an action that begins before the check cannot answer a refused caller") {
+    EarlyActions actions;
+    const auto refused = actions.ask("");
+    actions.find_caller("bidder");
+    CHECK(refused->status() == 403);
+    CHECK(refused->header(account_header) == "7");
+    CHECK(actions.steps.empty());
+
+    CHECK(actions.ask("?careless=0")->status() == 500);
+    const auto late = actions.ask("?careless=1");
+    actions.steps.at(0)();
+    CHECK_FALSE(late->arrived);
+    actions.find_caller("bidder");
+    CHECK(late->status() == 403);
+}
+
+TEST_CASE("route table: the work of an action goes on after its deadline") {
+    EarlyActions actions;
+    const auto answer = actions.ask("");
+    actions.scheduler.advance_ms(2'000);
+    actions.find_caller("operator");
+    actions.scheduler.advance_ms(gavel::limits::behind_cluster_timeout_ms - 2'000);
+    CHECK(answer->status() == 504);
+    actions.steps.at(0)();
+    CHECK(actions.finished == 1);
+}
+
 template <class... Parts>
 constexpr bool makes_row = requires(Parts... parts) {
     Route{"GET", "/", parts...};
