@@ -113,7 +113,8 @@ void FrontendHandler::handle_unmatched(const JSONRequest& request, const Respond
     } else if (!is_read(request.method())) {
         respond(as_page(method_not_allowed()));
     } else if (is_page) {
-        pages_->show(request, respond);
+        request_tasks().answer(request, respond,
+                               [this](const JSONRequest& own) { return pages_->show(own); });
     } else if (file != nullptr) {
         Response response = serve(request, *file, content_security_policy().c_str());
         if (is_immutable)

@@ -24,6 +24,7 @@ class FrontendHandler : public JSONRequestHandler {
     FrontendHandler(ServiceClient& gateway, const std::filesystem::path& static_directory,
                     std::string public_url, const Scheduler* clock = nullptr,
                     PublicPages::WallClock wall_clock = {});
+    ~FrontendHandler() override { request_tasks().clear(); }
 
   private:
     void handle_unmatched(const JSONRequest& request, const Responder& respond) const override;

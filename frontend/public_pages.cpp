@@ -56,20 +56,20 @@ std::string robots_text(const std::string& public_url) {
            "/api/\nDisallow: " + folder + "/docs\n\nSitemap: " + public_url + "/sitemap.xml\n";
 }
 
-}  // namespace
+// The address bar keeps the address of a lot or a sale. A guest who reloads it during an outage
+// gets the dashboard, which reconnects by itself.
+bool wants_page_in_outage(const JSONRequest& request) {
+    const std::string_view path = request.path();
+    const bool is_kept = !id_in(path, "/lots/").empty() || !id_in(path, "/sales/").empty();
+    return is_kept && request.header("Accept").value_or("").find("text/html") != std::string::npos;
+}
 
-struct PublicPages::Visit {
-    JSONRequest request;
-    Responder respond;
-};
-
-struct PublicPages::Sitemap {
+struct Sitemap {
     std::string entry_start;  // the text that every entry begins with
     std::string xml =
         "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
         "<urlset xmlns=\"http://www.sitemaps.org/schemas/sitemap/0.9\">\n";
     std::size_t count = 0;
-    std::vector<std::string> sales = {};  // whose lots are still to be added, the newest last
 
     void add(std::string_view folder, std::string_view id = {}) {
         if (count == max_sitemap_urls) return;
@@ -77,6 +77,8 @@ struct PublicPages::Sitemap {
         xml.append(entry_start).append(folder).append(escaped(id)).append("</loc></url>\n");
     }
 };
+
+}  // namespace
 
 PublicPages::PublicPages(ServiceClient& gateway, const Dashboard& dashboard, std::string public_url,
                          WallClock wall_clock)
@@ -94,173 +96,143 @@ bool PublicPages::has(std::string_view path) const {
     return is_named && dashboard_.find(path).file == nullptr;
 }
 
-void PublicPages::show(const JSONRequest& request, const Responder& respond) {
-    const auto visit = std::make_shared<const Visit>(Visit{request, respond});
-    const std::string_view path = request.path();
-    if (is_front(path)) return show_front(visit);
-    if (path == "/about") return answer(visit, &about_document);
-    if (path == "/sitemap.xml") return show_sitemap(visit);
-    if (path == "/robots.txt") {
-        return respond(
-            as_page(text_response("text/plain; charset=utf-8", robots_text(public_url_))));
+Task<Response> PublicPages::show(JSONRequest request) {
+    if (is_front(request.path())) co_return co_await show_front(request);
+    if (request.path() == "/robots.txt") {
+        co_return as_page(text_response("text/plain; charset=utf-8", robots_text(public_url_)));
     }
-    if (path == "/sales/") {
-        return read(visit, "/api/sales", [this, visit](const json& list) {
-            const json known = list.is_object() ? list : json::object();
-            answer(visit, [known](const Site& site) { return sales_document(site, known); });
-        });
+    Write write;
+    try {
+        if (request.path() == "/sitemap.xml") co_return co_await show_sitemap(request);
+        write = co_await read_content(request);
+    } catch (const HTTPError& failure) {
+        if (!wants_page_in_outage(request)) co_return as_page(JSONResponse::error(failure));
+        write = [status = failure.status()](const Site& site) {
+            return unavailable_document(site, status);
+        };
     }
-    if (path == "/sales/none") return show_lots_of(visit, nullptr);
-    if (path.starts_with("/sales/")) return show_sale(visit, id_in(path, "/sales/"));
-    show_lot(visit, id_in(path, "/lots/"));
+    co_return co_await show_document(request, std::move(write));
 }
 
 // If the gateway is unreachable, the page still loads, and tells the user that it has no
 // connection.
-void PublicPages::show_front(const Shared& visit) {
-    read_house(visit, [this, visit](const std::string& house) {
-        if (house != house_) {
-            house_ = house;
-            house_language_ = text_in(try_parse_json(house), "language");
-            fronts_.clear();
-        }
-        const std::string language = language_of(*visit, house_language_);
-        if (!fronts_.contains(language)) {
-            const json profile = object_or_null(house);
-            const Site site{dashboard_, language, public_url_, profile};
-            Dashboard::Page page = dashboard_.page(language, profile, front_document(site));
-            fronts_[language] = {StaticFile::of("index.html", std::move(page.html)), page.policy};
-        }
-        const Front& front = fronts_[language];
-        Response response = serve(visit->request, front.file, front.policy.c_str());
-        response.headers.set("Vary", "Accept-Encoding, Accept-Language");
-        visit->respond(std::move(response));
-    });
-}
-
-void PublicPages::show_sale(const Shared& visit, const std::string& id) {
-    read(visit, "/api/sales/" + id, [this, visit](const json& found) {
-        const json sale = member_of(found, "sale");
-        if (!sale.is_object()) return answer(visit, &missing_sale_document);
-        show_lots_of(visit, sale);
-    });
-}
-
-void PublicPages::show_lots_of(const Shared& visit, const json& sale) {
-    const std::string after = visit->request.query("after").value_or("");
-    if (!after.empty() && !is_id(after)) return answer(visit, &missing_lot_document);
-    std::string target = "/api/auctions?bids=0&limit=" + std::to_string(lots_on_page);
-    if (!sale.is_null()) target += "&sale_id=" + text_in(sale, "id");
-    if (!after.empty()) target += "&after=" + after;
-    read(visit, std::move(target), [this, visit, sale, after](const json& page) {
-        if (page.is_null()) return answer(visit, &missing_sale_document);
-        answer(visit, [=](const Site& site) { return sale_document(site, sale, page, after); });
-    });
-}
-
-void PublicPages::show_lot(const Shared& visit, const std::string& id) {
-    read(visit, "/api/auctions/" + id + "?bids=0", [this, visit](const json& found) {
-        const json lot = member_of(found, "auction");
-        if (!lot.is_object()) return answer(visit, &missing_lot_document);
-        const std::string sale_id = text_in(lot, "sale_id");
-        const auto show_with = [this, visit, lot,
-                                has_sale = !sale_id.empty()](const json& of_sale) {
-            const json sale = member_of(of_sale, "sale");
-            if (has_sale && sale.is_null())
-                return answer(visit, &missing_lot_document);  // the sale was discarded
-            answer(visit, [=](const Site& site) { return lot_document(site, lot, sale); });
-        };
-        if (sale_id.empty()) return show_with(nullptr);
-        read(visit, "/api/sales/" + sale_id, show_with);
-    });
+Task<Response> PublicPages::show_front(JSONRequest request) {
+    const std::string house = co_await read_house(request);
+    if (house != house_) {
+        house_ = house;
+        house_language_ = text_in(try_parse_json(house), "language");
+        fronts_.clear();
+    }
+    const std::string language = language_of(request, house_language_);
+    if (!fronts_.contains(language)) {
+        const json profile = object_or_null(house);
+        const Site site{dashboard_, language, public_url_, profile};
+        Dashboard::Page page = dashboard_.page(language, profile, front_document(site));
+        fronts_[language] = {StaticFile::of("index.html", std::move(page.html)), page.policy};
+    }
+    const Front& front = fronts_[language];
+    Response response = serve(request, front.file, front.policy.c_str());
+    response.headers.set("Vary", "Accept-Encoding, Accept-Language");
+    co_return response;
 }
 
 // The sitemap lists the lots of the sales that are not closed. A crawler finds the other lots
 // through links.
-void PublicPages::show_sitemap(const Shared& visit) {
-    read(visit, "/api/sales", [this, visit](const json& list) {
-        const auto sitemap =
-            std::make_shared<Sitemap>(Sitemap{"<url><loc>" + escaped(public_url_) + '/'});
-        for (const char* page : {"", "about", "sales/"}) sitemap->add(page);
-        if (member_of(list, "has_lots_without_sale") == true) sitemap->add("sales/none");
-        for (const json& sale : member_of(list, "sales")) {
-            if (!is_indexed(sale)) continue;
-            sitemap->add("sales/", text_in(sale, "id"));
-            if (text_in(sale, "state") != "CLOSED") sitemap->sales.push_back(text_in(sale, "id"));
-        }
-        add_lots(visit, sitemap);
-    });
-}
-
-void PublicPages::add_lots(const Shared& visit, const std::shared_ptr<Sitemap>& sitemap) {
-    if (sitemap->sales.empty() || sitemap->count == max_sitemap_urls) {
-        sitemap->xml += "</urlset>\n";
-        return visit->respond(
-            as_page(text_response("application/xml; charset=utf-8", std::move(sitemap->xml))));
+Task<Response> PublicPages::show_sitemap(JSONRequest request) {
+    const json list = co_await read(request, "/api/sales");
+    Sitemap sitemap{"<url><loc>" + escaped(public_url_) + '/'};
+    for (const char* page : {"", "about", "sales/"}) sitemap.add(page);
+    if (member_of(list, "has_lots_without_sale") == true) sitemap.add("sales/none");
+    std::vector<std::string> sales;  // whose lots are still to be added, the newest last
+    for (const json& sale : member_of(list, "sales")) {
+        if (!is_indexed(sale)) continue;
+        sitemap.add("sales/", text_in(sale, "id"));
+        if (text_in(sale, "state") != "CLOSED") sales.push_back(text_in(sale, "id"));
     }
-    std::string target = "/api/sales/" + sitemap->sales.back() + "?lot_ids=1";
-    sitemap->sales.pop_back();
-    read(visit, std::move(target), [this, visit, sitemap](const json& found) {
-        if (found.contains("sale") && found["sale"].contains("lot_ids")) {
-            for (const json& id : found["sale"]["lot_ids"]) {
-                if (id.is_string()) sitemap->add("lots/", id.get_ref<const std::string&>());
-            }
+    for (; !sales.empty() && sitemap.count < max_sitemap_urls; sales.pop_back()) {
+        const json found = co_await read(request, "/api/sales/" + sales.back() + "?lot_ids=1");
+        if (!found.contains("sale") || !found["sale"].contains("lot_ids")) continue;
+        for (const json& id : found["sale"]["lot_ids"]) {
+            if (id.is_string()) sitemap.add("lots/", id.get_ref<const std::string&>());
         }
-        add_lots(visit, sitemap);
-    });
-}
-
-void PublicPages::read(const Shared& visit, std::string target, UseAnswer then) {
-    const auto use = [this, visit, then = std::move(then)](ServiceResult result) {
-        if (!result.ok()) return fail(visit, answer_for_failure(result.failure));
-        if (result.response.status == 404) return then(nullptr);
-        const json found = object_or_null(result.response.body);
-        if (result.response.status == 200 && found.is_object()) return then(found);
-        fail(visit, std::move(result.response));
-    };
-    gateway_.send(question_for(visit->request, std::move(target), limits::gateway_timeout_ms),
-                  lifetime_.guard(use));
-}
-
-// The address bar keeps the address of a lot or a sale. A guest who reloads it during an outage
-// gets the dashboard, which reconnects by itself.
-void PublicPages::fail(const Shared& visit, Response failure) {
-    const std::string_view path = visit->request.path();
-    const bool is_kept = !id_in(path, "/lots/").empty() || !id_in(path, "/sales/").empty();
-    const std::string accepted(visit->request.header("Accept").value_or(""));
-    if (!is_kept || accepted.find("text/html") == std::string::npos) {
-        return visit->respond(as_page(std::move(failure)));
     }
-    answer(visit, [status = failure.status](const Site& site) {
-        return unavailable_document(site, status);
-    });
+    sitemap.xml += "</urlset>\n";
+    co_return as_page(text_response("application/xml; charset=utf-8", std::move(sitemap.xml)));
 }
 
-void PublicPages::read_house(const Shared& visit, std::function<void(const std::string&)> then) {
-    const auto use = [then = std::move(then)](const ServiceResult& result) {
-        then(result.ok() && result.response.status == 200 ? result.response.body : "");
-    };
-    gateway_.send(question_for(visit->request, "/api/house", limits::house_in_page_timeout_ms),
-                  lifetime_.guard(use));
+Task<Response> PublicPages::show_document(JSONRequest request, Write write) {
+    const json profile = object_or_null(co_await read_house(request));
+    const std::string language = language_of(request, text_in(profile, "language"));
+    const Document document =
+        write({dashboard_, language, public_url_, profile, wall_clock_ ? wall_clock_() : 0});
+    Dashboard::Page page = dashboard_.page(language, profile, document);
+    Response response = text_response("text/html; charset=utf-8", std::move(page.html));
+    response.status = document.status;
+    response.headers.set("Vary", "Accept-Language");
+    co_return with_page_headers(std::move(response), page.policy.c_str());
 }
 
-void PublicPages::answer(const Shared& visit, Write write) {
-    read_house(visit, [this, visit, write = std::move(write)](const std::string& house) {
-        const json profile = object_or_null(house);
-        const std::string language = language_of(*visit, text_in(profile, "language"));
-        const Document document =
-            write({dashboard_, language, public_url_, profile, wall_clock_ ? wall_clock_() : 0});
-        Dashboard::Page page = dashboard_.page(language, profile, document);
-        Response response = text_response("text/html; charset=utf-8", std::move(page.html));
-        response.status = document.status;
-        response.headers.set("Vary", "Accept-Language");
-        visit->respond(with_page_headers(std::move(response), page.policy.c_str()));
-    });
+Task<PublicPages::Write> PublicPages::read_content(JSONRequest request) {
+    const std::string path(request.path());
+    if (path == "/about") co_return &about_document;
+    if (path == "/sales/") {
+        json list = co_await read(request, "/api/sales");
+        if (list.is_null()) list = json::object();
+        co_return [list](const Site& site) { return sales_document(site, list); };
+    }
+    if (path.starts_with("/lots/")) co_return co_await read_lot(request, id_in(path, "/lots/"));
+    json sale;
+    if (path != "/sales/none") {
+        sale = member_of(co_await read(request, "/api/sales/" + id_in(path, "/sales/")), "sale");
+        if (!sale.is_object()) co_return &missing_sale_document;
+    }
+    co_return co_await read_lots_of(request, std::move(sale));
+}
+
+Task<PublicPages::Write> PublicPages::read_lots_of(JSONRequest request, json sale) {
+    const std::string after = request.query("after").value_or("");
+    if (!after.empty() && !is_id(after)) co_return &missing_lot_document;
+    std::string target = "/api/auctions?bids=0&limit=" + std::to_string(lots_on_page);
+    if (!sale.is_null()) target += "&sale_id=" + text_in(sale, "id");
+    if (!after.empty()) target += "&after=" + after;
+    const json page = co_await read(request, target);
+    if (page.is_null()) co_return &missing_sale_document;
+    co_return
+        [sale, page, after](const Site& site) { return sale_document(site, sale, page, after); };
+}
+
+Task<PublicPages::Write> PublicPages::read_lot(JSONRequest request, std::string id) {
+    const json lot =
+        member_of(co_await read(request, "/api/auctions/" + id + "?bids=0"), "auction");
+    if (!lot.is_object()) co_return &missing_lot_document;
+    json sale;
+    if (const std::string sale_id = text_in(lot, "sale_id"); !sale_id.empty()) {
+        sale = member_of(co_await read(request, "/api/sales/" + sale_id), "sale");
+        if (sale.is_null()) co_return &missing_lot_document;  // the sale was discarded
+    }
+    co_return [lot, sale](const Site& site) { return lot_document(site, lot, sale); };
+}
+
+Task<json> PublicPages::read(JSONRequest request, std::string target) {
+    ServiceResult result = co_await gateway_.call(
+        question_for(request, std::move(target), limits::gateway_timeout_ms));
+    if (!result.ok()) throw HTTPError(answer_for_failure(result.failure));
+    if (result.response.status == 404) co_return json();
+    json found = object_or_null(result.response.body);
+    if (result.response.status == 200 && found.is_object()) co_return found;
+    throw HTTPError(std::move(result.response));
+}
+
+Task<std::string> PublicPages::read_house(JSONRequest request) {
+    const ServiceResult result = co_await gateway_.call(
+        question_for(request, "/api/house", limits::house_in_page_timeout_ms));
+    co_return result.ok() && result.response.status == 200 ? result.response.body : "";
 }
 
 // Crawlers and the servers of chat apps send no Accept-Language, so they get the house's language.
-std::string PublicPages::language_of(const Visit& visit, const std::string& of_house) const {
-    return dashboard_.language_for(visit.request.header("Accept-Language").value_or(of_house));
+std::string PublicPages::language_of(const JSONRequest& request,
+                                     const std::string& of_house) const {
+    return dashboard_.language_for(request.header("Accept-Language").value_or(of_house));
 }
 
 }  // namespace gavel::frontend

@@ -3,14 +3,13 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <string_view>
 
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "frontend/dashboard.h"
 #include "frontend/documents.h"
 
@@ -29,30 +28,28 @@ class PublicPages {
 
     bool has(std::string_view path) const;
     // REQUIRES: it has() the path, and the request is a read
-    void show(const JSONRequest& request, const Responder& respond);
+    Task<Response> show(JSONRequest request);
 
   private:
-    struct Visit;
-    struct Sitemap;
-    using Shared = std::shared_ptr<const Visit>;
+    // Writes a page, once the house's profile is known.
     using Write = std::function<Document(const Site&)>;
-    // Receives the JSON body of the response, or null if the status is 404.
-    using UseAnswer = std::function<void(const nlohmann::json&)>;
 
-    void show_front(const Shared& visit);
-    void show_sale(const Shared& visit, const std::string& id);
-    void show_lots_of(const Shared& visit, const nlohmann::json& sale);
-    void show_lot(const Shared& visit, const std::string& id);
-    void show_sitemap(const Shared& visit);
-    void add_lots(const Shared& visit, const std::shared_ptr<Sitemap>& sitemap);
+    Task<Response> show_front(JSONRequest request);
+    Task<Response> show_sitemap(JSONRequest request);
+    Task<Response> show_document(JSONRequest request, Write write);
 
-    // After a failure it answers the visit, and does not call `then`.
-    void read(const Shared& visit, std::string target, UseAnswer then);
-    void fail(const Shared& visit, Response failure);
-    // Passes "" after a failure, so that the page is still served, without the house's profile.
-    void read_house(const Shared& visit, std::function<void(const std::string&)> then);
-    void answer(const Shared& visit, Write write);
-    std::string language_of(const Visit& visit, const std::string& of_house) const;
+    // These read what the page at the request's path shows. They throw like read().
+    Task<Write> read_content(JSONRequest request);
+    // A null `sale` stands for the lots without one.
+    Task<Write> read_lots_of(JSONRequest request, nlohmann::json sale);
+    Task<Write> read_lot(JSONRequest request, std::string id);
+
+    // The JSON body of the gateway's response, or null if the status is 404. Throws any other
+    // response as an HTTPError.
+    Task<nlohmann::json> read(JSONRequest request, std::string target);
+    // "" after a failure, so that the page is still served, without the house's profile.
+    Task<std::string> read_house(JSONRequest request);
+    std::string language_of(const JSONRequest& request, const std::string& of_house) const;
 
     ServiceClient& gateway_;
     const Dashboard& dashboard_;
@@ -68,7 +65,6 @@ class PublicPages {
     std::string house_;
     std::string house_language_;
     std::map<std::string, Front> fronts_;  // by language
-    Lifetime lifetime_;
 };
 
 }  // namespace gavel::frontend
