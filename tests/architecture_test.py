@@ -25,7 +25,7 @@ Allowed includes:
 A folder of services/auction includes no later one of AUCTION_LAYERS, and the rules and the book
 include nothing of HTTP. A folder of the dashboard's views imports no later one of the table in
 frontend/README.md. A part of the book includes no higher one of the table in its README.md, which
-also lists the exceptions.
+also lists the exceptions. A part of the gateway includes no later one of GATEWAY_LAYERS.
 
 A file of consensus/NAME is a driver file when it lies in a folder `driver` or when its name has one
 of the words in DRIVER_WORDS. Some libraries are used in one place only: see LIBRARY_HOMES.
@@ -59,6 +59,8 @@ PAGE_SUFFIXES = {".css", ".html", ".js"}  # of the dashboard
 MAX_UPWARD_INCLUDES = 10  # in the book
 DRIVER_WORDS = {"client", "driver", "handler", "service", "storage", "store", "transport"}
 AUCTION_LAYERS = ("rules", "book", "json", "proofs", "house", "attachments", "cards", "api")
+GATEWAY_LAYERS = ("backend/", "requests/", "stream/", "routes/", "health/", "accounts/", "house/",
+                  "lots/", "route_table.", "gateway_service.")
 
 # A library's headers, and the only folders that may include them.
 LIBRARY_HOMES = (
@@ -214,7 +216,11 @@ def allowed_folders(path: str) -> tuple[str, ...]:
 
 
 def higher_layers(path: str) -> tuple[str, ...]:
-    """The folders that a file of the auction service must not include from."""
+    """What a file of the auction service or of the gateway must not include."""
+    parts = tuple(f"services/gateway/{layer}" for layer in GATEWAY_LAYERS)
+    for place, part in enumerate(parts):
+        if path.startswith(part):
+            return parts[place + 1:]
     folders = tuple(f"services/auction/{layer}/" for layer in AUCTION_LAYERS)
     for place, folder in enumerate(folders):
         if path.startswith(folder):
@@ -609,6 +615,10 @@ class TheRules(unittest.TestCase):
             ("services/auction/json/x.h", '"services/auction/house/y.h"', False),
             ("services/auction/book/sale/x.h", '"services/auction/json/y.h"', False),
             ("services/auction/book/x.h", '"common/http/y.h"', False),
+            ("services/gateway/lots/x.h", '"services/gateway/backend/y.h"', True),
+            ("services/gateway/route_table.cpp", '"services/gateway/lots/y.h"', True),
+            ("services/gateway/backend/x.h", '"services/gateway/stream/y.h"', False),
+            ("services/gateway/lots/x.h", '"services/gateway/route_table.h"', False),
             ("services/backup/x.cpp", '"consensus/raft/y.h"', True),
             ("services/backup/x.cpp", '"services/node/y.h"', False),
             ("services/node/x.cpp", '"services/backup/y.h"', True),

@@ -14,7 +14,7 @@
 #include "common/http/headers.h"
 #include "common/limits.h"
 #include "services/contract/limits.h"
-#include "services/gateway/stream/stream_window.h"
+#include "services/gateway/backend/stream_position.h"
 
 namespace gavel::gateway {
 namespace {

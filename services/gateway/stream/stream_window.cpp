@@ -16,17 +16,6 @@ constexpr std::size_t history_bytes = 128;  // about the size of a history event
 
 }  // namespace
 
-std::optional<StreamEventId> StreamEventId::parse(std::string_view text) {
-    const auto dash = text.find('-');
-    if (dash == std::string_view::npos || dash == 0) return std::nullopt;
-    const auto dot = text.find('.', dash);
-    if (dot == std::string_view::npos) return std::nullopt;
-    const auto index = parse_number<std::uint64_t>(text.substr(dash + 1, dot - dash - 1));
-    const auto n = parse_number<std::uint32_t>(text.substr(dot + 1));
-    if (!index || !n) return std::nullopt;
-    return StreamEventId{std::string(text.substr(0, dash)), {*index, *n}};
-}
-
 std::string StreamWindow::id_of(StreamPosition position) const {
     const auto [index, n] = position;
     if (generations_ == nullptr || generations_->empty()) return event_id(log_id_, index, n);

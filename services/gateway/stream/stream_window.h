@@ -1,6 +1,5 @@
 #pragma once
 
-#include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -12,24 +11,9 @@
 
 #include "services/contract/auction_document.h"
 #include "services/contract/event.h"
+#include "services/gateway/backend/stream_position.h"
 
 namespace gavel::gateway {
-
-// The place of an event in the stream of one log.
-struct StreamPosition {
-    std::uint64_t index = 0;
-    std::uint32_t n = 0;
-    auto operator<=>(const StreamPosition&) const = default;
-};
-
-// An event's id: "<log>-<index>.<n>"; see log_part().
-struct StreamEventId {
-    std::string log_id;
-    StreamPosition position;
-
-    // Nothing for any other text.
-    static std::optional<StreamEventId> parse(std::string_view text);
-};
 
 // The newest events of the stream. They have consecutive serials, which only this gateway knows; a
 // subscriber's position is a serial. The window keeps the version of the auction instead of the
