@@ -14,7 +14,7 @@
 #include "common/http/headers.h"
 #include "common/limits.h"
 #include "services/contract/limits.h"
-#include "services/gateway/stream/stream_window.h"
+#include "services/gateway/backend/stream_position.h"
 
 namespace gavel::gateway {
 namespace {
@@ -131,6 +131,10 @@ void WritePath::send_body(const JSONRequest& request, std::string path, std::uin
                           Callback callback) {
     send(auctions_, request, auction_id, std::move(path), std::string(request.body()),
          std::move(callback));
+}
+
+Task<Response> WritePath::call(ServiceRequest request) {
+    return task_from<Response>([&](const auto& done) { send(std::move(request), done); });
 }
 
 void WritePath::send(const Target& target, const JSONRequest& request, std::uint64_t auction_id,
