@@ -25,7 +25,7 @@ using nlohmann::json;
 constexpr std::array numbers = {"node_id",       "term",       "leader_id",       "commit_index",
                                 "applied_index", "last_index", "last_election_ms"};
 constexpr std::array log_positions = {"commit_index", "applied_index", "last_index"};
-constexpr std::array roles = {"follower", "pre-candidate", "candidate", "leader", "starting"};
+constexpr std::array node_roles = {"follower", "pre-candidate", "candidate", "leader", "starting"};
 
 // Null when the member is missing or not a number.
 json number_in(const json& object, const char* name) {
@@ -52,7 +52,8 @@ json describe_node(const std::string& address, const json& status, const json& l
     json node = {{"url", address}, {"reachable", status.is_object()}, {"role", nullptr}};
     for (const auto* name : numbers) node[name] = number_in(status, name);
     const std::string role = text_member(status, "role");
-    if (std::find(roles.begin(), roles.end(), role) != roles.end()) node["role"] = role;
+    if (std::find(node_roles.begin(), node_roles.end(), role) != node_roles.end())
+        node["role"] = role;
 
     const json member = find_in(members, [url = "http://" + address](const json& item) {
         const std::string its_url = text_member(item, "url");

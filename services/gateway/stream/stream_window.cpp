@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "common/base/json_text.h"
-#include "common/base/text.h"
 #include "services/contract/limits.h"
 
 namespace gavel::gateway {
