@@ -107,6 +107,16 @@ class JSONList {
     bool first_ = true;
 };
 
+// The text of a JSON object whose members `add_members(JSONObject&)` writes.
+std::string written_object(const auto& add_members) {
+    std::string text;
+    {
+        JSONObject object(text);
+        add_members(object);
+    }
+    return text;
+}
+
 inline JSONObject JSONMembers::object(std::string_view name) {
     return JSONObject(begin(name));
 }

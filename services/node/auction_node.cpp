@@ -306,13 +306,11 @@ std::string AuctionNode::not_ready_because() const {
 Response AuctionNode::book(const JSONRequest&) {
     if (house_ == nullptr) return JSONResponse::unavailable(node_->waits_for());
     const auto& book = house_->live().book();
-    std::string body;
-    {
-        JSONObject object(body);
-        object.number("index", static_cast<std::int64_t>(book.last_index()));
-        object.text("book_sha256", book_sha256(book));
-    }
-    return JSONResponse::rendered(200, std::move(body));
+    return JSONResponse::rendered(200, written_object([&](JSONObject& object) {
+                                      object.number("index",
+                                                    static_cast<std::int64_t>(book.last_index()));
+                                      object.text("book_sha256", book_sha256(book));
+                                  }));
 }
 
 }  // namespace gavel

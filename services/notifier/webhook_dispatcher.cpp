@@ -40,14 +40,11 @@ WebRequest request_for(const Delivery& delivery, std::int64_t now_us, bool allow
 }
 
 std::string test_body(std::int64_t now_us) {
-    std::string body;
-    {
-        JSONObject message(body);
+    return written_object([&](JSONObject& message) {
         message.text("type", "webhook.test");
         message.text("timestamp", utc_text(now_us / 1'000'000, "%Y-%m-%dT%H:%M:%SZ"));
         message.object("data");
-    }
-    return body;
+    });
 }
 
 // Without the URL: its path is often a secret.

@@ -20,6 +20,18 @@ Response response_to_exception(const Logger& logger, const JSONRequest& request)
     return JSONResponse::error(500, "internal error");
 }
 
+Task<Response> response_of(const std::function<void(const Responder&)>& start) {
+    return task_from<Response>([&](const auto& done) {
+        const Responder respond(done);
+        try {
+            start(respond);
+        } catch (...) {
+            respond(Response());  // nobody awaits it, but an unused Responder is logged as a defect
+            throw;
+        }
+    });
+}
+
 void RequestTasks::answer(const JSONRequest& request, const Responder& respond, Handler handler) {
     tasks_.add(run(request, respond, std::move(handler)));
 }

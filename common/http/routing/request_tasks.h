@@ -13,6 +13,9 @@ namespace gavel {
 // other exception is logged, and becomes 500 without details.
 Response response_to_exception(const Logger& logger, const JSONRequest& request);
 
+// Makes a task of a function that takes a Responder. `start` runs at once, and may throw.
+Task<Response> response_of(const std::function<void(const Responder&)>& start);
+
 // Owns the tasks that answer requests, until they have responded. A task goes on if its client
 // disconnects. Loop thread only; borrows the logger.
 class RequestTasks {

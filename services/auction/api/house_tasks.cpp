@@ -7,18 +7,6 @@
 
 namespace gavel::auction {
 
-Task<Response> response_of(const std::function<void(const Responder&)>& start) {
-    return task_from<Response>([&](const auto& done) {
-        const Responder respond(done);
-        try {
-            start(respond);
-        } catch (...) {
-            respond(Response());  // nobody awaits it, but an unused Responder is logged as a defect
-            throw;
-        }
-    });
-}
-
 void require_caught_up(const AuctionHouse& house) {
     const SubmitError missing = house.not_caught_up();
     if (missing != SubmitError::none) throw HTTPError(answer_for(missing));

@@ -12,9 +12,6 @@
 // The house's functions with callbacks, as tasks for the handlers. Submitter has those for writes.
 namespace gavel::auction {
 
-// Makes a task of a function that takes a Responder. `start` runs at once, and may throw.
-Task<Response> response_of(const std::function<void(const Responder&)>& start);
-
 // Throws the refusal as an HTTPError, unless this node's book has every acknowledged command.
 void require_caught_up(const AuctionHouse& house);
 

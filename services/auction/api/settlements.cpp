@@ -332,9 +332,7 @@ std::string settlement_page(const LiveBook& live, const SalesWithLedgers& sales,
             is_live ? static_cast<void>(++next_live) : static_cast<void>(++next_archived);
         }
     }
-    std::string out;
-    {
-        JSONObject members(out);
+    return written_object([&](JSONObject& members) {
         members.list("winners").next() += page.rows();
         if (query.bidder) {
             std::string offers;
@@ -347,8 +345,7 @@ std::string settlement_page(const LiveBook& live, const SalesWithLedgers& sales,
             members.list("debts").next() += debts_without_lots(live.book(), query.bidder);
         }
         members.text_or_null("next", has_more ? std::to_string(last_id) : "");
-    }
-    return out;
+    });
 }
 
 namespace {

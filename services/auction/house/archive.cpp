@@ -55,9 +55,7 @@ std::vector<LeftAuction> auctions_in(Statement& rows) {
 }  // namespace
 
 std::string to_json_text(const ArchivePage& page) {
-    std::string text;
-    {
-        JSONObject object(text);
+    return written_object([&](JSONObject& object) {
         append_number(object.begin("through"), page.through);
         JSONList auctions = object.list("auctions");
         for (const LeftAuction& left : page.auctions) {
@@ -66,8 +64,7 @@ std::string to_json_text(const ArchivePage& page) {
             append_number(entry.begin("left_at"), left.left_at);
             entry.hex("state", left.state);
         }
-    }
-    return text;
+    });
 }
 
 ArchivePage parse_archive_page(const std::string& text) {

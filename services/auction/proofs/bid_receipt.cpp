@@ -120,14 +120,11 @@ BidReceipt read_statement(std::string_view statement) {
 }  // namespace
 
 std::string signed_receipt(std::string_view statement, const SigningKey& key) {
-    std::string file;
-    {
-        JSONObject members(file);
+    return written_object([&](JSONObject& members) {
         members.text("signed", statement);
         members.text("public_key", key.public_key());
         members.text("signature", base64(key.sign(statement)));
-    }
-    return file;
+    });
 }
 
 bool is_among(const std::string& bidder, const std::vector<std::string>& names) {

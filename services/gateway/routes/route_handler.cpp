@@ -48,24 +48,6 @@ void check_caller(const Callers& callers, AccessMode access,
     }
 }
 
-// An action that takes a Responder, as a task.
-Task<Response> task_of(const RouteAction::Answer& answer, const APIs& apis,
-                       const JSONRequest& request) {
-    return task_from<Response>([&](const Completion<Response>& done) {
-        const Responder respond(done);
-        try {
-            answer(apis, request, respond);
-        } catch (...) {
-            respond(Response());  // nobody reads it, but a Responder without a response is logged
-            throw;
-        }
-    });
-}
-
-bool has_ended(const Task<Response>& task) {
-    return task.operator co_await().await_ready();
-}
-
 std::vector<api::Ignored> ignored_names(const Route& row, const api::Operation* operation,
                                         const JSONRequest& request) {
     if (operation == nullptr) return {};
@@ -152,7 +134,7 @@ Task<Response> RouteHandler::begin_and_check(const Route* row, const api::Operat
     Task<Response> work = row->action.task_with_check(
         apis_, request,
         task_from<std::optional<CallerAccount>>([&](const auto& done) { admit.emplace(done); }));
-    if (has_ended(work)) {
+    if (work.has_ended()) {
         // A field may be missing because its name is misspelt.
         Response refusal =
             co_await with_warnings(ignored_names(*row, operation, request), std::move(work));
@@ -169,7 +151,12 @@ Task<Response> RouteHandler::begin_and_check(const Route* row, const api::Operat
 
 Task<Response> RouteHandler::run(const RouteAction* action, JSONRequest request,
                                  std::optional<CallerAccount> caller) const {
-    if (action->answer) co_return co_await task_of(action->answer, apis_, request);
+    if (action->answer) {
+        const auto start = [&](const Responder& respond) {
+            action->answer(apis_, request, respond);
+        };
+        co_return co_await response_of(start);
+    }
     if (action->task) co_return co_await action->task(apis_, request);
     const std::int64_t began_us = loop_.now_us();
     Task<Response> work = action->task_with_check(apis_, request, ready(std::move(caller)));

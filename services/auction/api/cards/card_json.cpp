@@ -119,9 +119,7 @@ std::string credits_json(const InvoiceContext& context, std::int64_t since_us, L
         return list_key(1, one.first->id, one.second->time_us, one.second->name());
     });
 
-    std::string out;
-    {
-        JSONObject object(out);
+    return written_object([&](JSONObject& object) {
         {
             JSONList rows = object.list("credits");
             for (const auto& [sale, buyer] : credits) {
@@ -136,8 +134,7 @@ std::string credits_json(const InvoiceContext& context, std::int64_t since_us, L
             add_sale_and_buyer(row, *sale, {payer_of(*sale, one->party, book.accounts())}, context);
             add_card_case(row, one);
         }
-    }
-    return out;
+    });
 }
 
 }  // namespace gavel::auction

@@ -9,7 +9,7 @@
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/invoices/reduced_line.h"
-#include "services/auction/api/written_object.h"
+#include "services/auction/api/object_response.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/cards/stripe_amounts.h"
 #include "services/auction/cards/stripe_signature.h"

@@ -6,8 +6,8 @@
 #include "services/auction/api/bound_accounts.h"
 #include "services/auction/api/cards/card_requests.h"
 #include "services/auction/api/cards/saved_card_json.h"
+#include "services/auction/api/object_response.h"
 #include "services/auction/api/resources/handlers.h"
-#include "services/auction/api/written_object.h"
 #include "services/auction/book/billing/cards/saving.h"
 #include "services/contract/fields.h"
 

@@ -2,9 +2,9 @@
 
 #include "common/base/json_writer.h"
 #include "services/auction/api/answers.h"
+#include "services/auction/api/object_response.h"
 #include "services/auction/api/reserve_warning.h"
 #include "services/auction/api/resources/handlers.h"
-#include "services/auction/api/written_object.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/json/live_json.h"
 

@@ -7,8 +7,8 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/idempotency.h"
+#include "services/auction/api/object_response.h"
 #include "services/auction/api/resources/handlers.h"
-#include "services/auction/api/written_object.h"
 #include "services/auction/proofs/bid_receipt.h"
 #include "services/auction/proofs/receipt_writer.h"
 

@@ -5,10 +5,10 @@
 
 #include "common/base/json.h"
 #include "services/auction/api/guests/people_search.h"
+#include "services/auction/api/object_response.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/seats/seat_input.h"
 #include "services/auction/api/seats/seat_routes.h"
-#include "services/auction/api/written_object.h"
 #include "services/auction/book/guests/arrivals.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/contract/list_page.h"

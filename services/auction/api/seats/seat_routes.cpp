@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "common/http/invalid_field.h"
-#include "services/auction/api/written_object.h"
+#include "services/auction/api/object_response.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {

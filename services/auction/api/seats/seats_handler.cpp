@@ -6,10 +6,10 @@
 
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
+#include "services/auction/api/object_response.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/seats/seat_routes.h"
 #include "services/auction/api/seats/seat_texts.h"
-#include "services/auction/api/written_object.h"
 #include "services/auction/book/guests/arrivals.h"
 #include "services/contract/list_page.h"
 

@@ -7,17 +7,7 @@
 
 namespace gavel::auction {
 
-// The text of a JSON object whose members `add_members(JSONObject&)` writes.
-std::string written_object(const auto& add_members) {
-    std::string text;
-    {
-        JSONObject object(text);
-        add_members(object);
-    }
-    return text;
-}
-
-// The same as the body of a response.
+// A response whose body is a written_object().
 Response object_response(int status, const auto& add_members) {
     return JSONResponse::rendered(status, written_object(add_members));
 }
