@@ -14,15 +14,16 @@ nlohmann::json milliseconds(const std::optional<double>& seconds) {
 
 }  // namespace
 
-void Activity::sample_after_ms(std::int64_t delay_ms) {
-    host_.loop().call_after_ms(delay_ms, lifetime_.guard([this] {
+Task<> Activity::keep_sampling() {
+    co_await pause_ms(host_.loop(), limits::activity_start_ms);
+    while (true) {
         if (const auto sample = current()) samples_.push_back(*sample);
         if (samples_.size() > limits::activity_samples) samples_.pop_front();
         bids_before_ = view_.caught_up() ? std::optional(view_.bids_total()) : std::nullopt;
         *bid_durations_ = {};
         sampled_us_ = host_.loop().now_us();
-        sample_after_ms(limits::activity_sample_ms);
-    }));
+        co_await pause_ms(host_.loop(), limits::activity_sample_ms);
+    }
 }
 
 std::optional<Activity::Sample> Activity::current() const {

@@ -9,7 +9,7 @@
 #include "common/host/host.h"
 #include "common/http/response.h"
 #include "common/metrics/metrics_page.h"
-#include "common/runtime/lifetime.h"
+#include "common/runtime/task.h"
 #include "services/contract/limits.h"
 #include "services/gateway/backend/auctions_view.h"
 #include "services/gateway/stream/event_hub.h"
@@ -24,7 +24,7 @@ class Activity {
         : host_(host), view_(view), hub_(hub) {}
 
     // Begins after a short delay, in which the view reads the earlier bids.
-    void start() { sample_after_ms(limits::activity_start_ms); }
+    void start() { tasks_.add(keep_sampling()); }
 
     // The times between bids at this gateway and their answers, without those on sealed auctions.
     // Stays valid without this object.
@@ -44,7 +44,7 @@ class Activity {
         std::size_t subscribers = 0;
     };
 
-    void sample_after_ms(std::int64_t delay_ms);
+    Task<> keep_sampling();
     // Since the last sample; nothing if the view did not have all bids then.
     std::optional<Sample> current() const;
 
@@ -55,7 +55,7 @@ class Activity {
     std::optional<std::uint64_t> bids_before_;  // total at the last sample
     std::int64_t sampled_us_ = 0;
     std::deque<Sample> samples_;
-    Lifetime lifetime_;
+    Tasks tasks_;
 };
 
 }  // namespace gavel::gateway
