@@ -63,6 +63,20 @@ TEST_CASE("requests for one image cause one request to the auction service") {
     CHECK(images.auctions.requests().size() == 1);
 }
 
+TEST_CASE("a refused HEAD request does not make later requests for its image wait for ever") {
+    Images images;
+    JSONRequest head("HEAD", "/api/images/" + hash, "", {{"Idempotency-Key", ""}});
+    head.add_path_parameter("sha256", std::string(hash));
+    const Responder respond([](const Response&) {});
+    CHECK_THROWS_AS(images.api.read(head, respond), HTTPError);
+    respond(no_content());
+
+    const auto answer = images.ask("GET");
+    REQUIRE(images.auctions.waiting() == 1);
+    images.auctions.answer(200, "picture", {{"Content-Type", "image/webp"}});
+    CHECK(answer->status == 200);
+}
+
 TEST_CASE("an image is converted to JPEG once, and only so many conversions wait") {
     Images images;
     const auto ask_jpeg = [&images](std::size_t number) {

@@ -74,9 +74,11 @@ void ImagesAPI::read(const JSONRequest& request, const Responder& respond) {
     if (waiting_.size() >= limits::max_queued_image_tasks && !waiting_.contains(hash)) {
         return respond(JSONResponse::unavailable("too many pictures are being read, try again"));
     }
-    auto& waiting = waiting_[hash];
-    waiting.push_back(reader);
-    if (waiting.size() == 1) tasks_.add(fetch(hash, request_for(request, hash)));
+    if (waiting_.contains(hash)) return waiting_[hash].push_back(reader);
+    // This can throw, and readers may wait only for a request that is sent.
+    ServiceRequest outgoing = request_for(request, hash);
+    waiting_[hash].push_back(reader);
+    tasks_.add(fetch(hash, std::move(outgoing)));
 }
 
 ServiceRequest ImagesAPI::request_for(const JSONRequest& request, const std::string& hash) const {
