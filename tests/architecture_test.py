@@ -379,11 +379,11 @@ def awaits_plain_calls(path: str, text: str) -> Iterator[Offence]:
     """g++ 12 destroys temporaries twice if a statement with co_await has braces, a lambda or ?:."""
     code = code_of(text) if is_cpp(path) else ""
     for found in re.finditer(r"(?<!operator )\bco_await\b", code):
-        before = re.split(r"[;{}]\s", code[:found.start()])[-1]
+        before = re.split(r"[;{}]\s", code[max(found.start() - 1000, 0):found.start()])[-1]
         is_in_condition = re.match(r"\s*(else )?(if|while|switch) \(", before)
         depth = before.count("(") - before.count(")")
         if is_in_condition and depth == 0:  # it is in the statement behind the condition
-            before, is_in_condition = before[before.rindex(") "):], None
+            before, is_in_condition = re.split(r"\)\s", before)[-1], None
         end = found.end()
         while end < len(code) and code[end] != ";" and not code.startswith(") {\n", end):
             depth += (code[end] == "(") - (code[end] == ")")
@@ -800,7 +800,8 @@ class TheRules(unittest.TestCase):
             self.assertEqual(self.lines(awaits_plain_calls, "x.cpp", "g();\n" + bad), [2], bad)
         for good in ("co_await f(g(a), b[1]);", "if (co_await f()) g({1});", "// co_await f({});",
                      "while (!co_await f()) {\n g({1});\n }", 'co_await f("?{");',
-                     "for (auto& x : co_await f()) {\n g({1});\n }", "if (a ? b : c) co_await f();"):
+                     "for (auto& x : co_await f()) {\n g({1});\n }", "if (a ? b : c) co_await f();",
+                     "if (a)\n co_await f();"):
             self.assertEqual(self.lines(awaits_plain_calls, "x.cpp", "g({});\n" + good), [], good)
 
     def test_coroutines_take_values(self) -> None:

@@ -9,6 +9,7 @@
 #include "common/base/json.h"
 #include "common/zones/time_zone.h"
 #include "services/contract/amount_due.h"
+#include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/names.h"
 

@@ -218,18 +218,6 @@ Task<ArchivedAuctions> archived_in_range(AuctionHouse* house, AuctionListQuery q
     co_return std::move(*archived);
 }
 
-// `owner` holds the task of this coroutine, and is released when the task ends or is abandoned.
-Task<> respond_at_end(Task<Response> task, Responder respond,
-                      [[maybe_unused]] std::shared_ptr<Tasks> owner) {
-    Response response;
-    try {
-        response = co_await task;
-    } catch (const HTTPError& error) {
-        response = JSONResponse::error(error);
-    }
-    respond(std::move(response));
-}
-
 }  // namespace
 
 std::vector<AuctionId> archived_lots(const AuctionBook& book, const Sale& sale, std::size_t first,
@@ -315,16 +303,6 @@ Task<Response> auction_list_response(AuctionHouse* house, AuctionListQuery query
     if (query.paged) response.headers.set(next_header, page->next());
     if (!query.paged && range.after > 0) response.headers.set("Gavel-Truncated", "true");
     co_return response;
-}
-
-void answer_with_auctions(AuctionHouse& house, const AuctionListQuery& query,
-                          const Responder& respond) {
-    respond_with(auction_list_response(&house, query), respond);
-}
-
-void respond_with(Task<Response> task, const Responder& respond) {
-    const auto owner = std::make_shared<Tasks>();
-    owner->add(respond_at_end(std::move(task), respond, owner));
 }
 
 }  // namespace gavel::auction

@@ -16,8 +16,6 @@ namespace gavel::auction {
 // searches leave out the archive. Throws HTTPError 400 if `after` is no auction, 404 for an unknown
 // sale, and 503 if the archive cannot be read now. Borrows the house.
 Task<Response> auction_list_response(AuctionHouse* house, AuctionListQuery query);
-void answer_with_auctions(AuctionHouse& house, const AuctionListQuery& query,
-                          const Responder& respond);
 
 // The lots of the sale that have left the book, at most `most` from this position in its catalogue.
 std::vector<AuctionId> archived_lots(const AuctionBook& book, const Sale& sale,
@@ -36,9 +34,5 @@ void visit_archived(AuctionHouse& house, std::vector<AuctionId> ids,
 // nothing. It is valid until the caller suspends. Throws HTTPError 400 if there is no such auction,
 // and 503 if it cannot be read now.
 Task<const Auction*> last_listed(AuctionHouse* house, std::optional<AuctionId> after);
-
-// Responds with the task's result or its HTTPError, for a caller that has a Responder. Like a chain
-// of callbacks, the task lives as long as the callback for which it waits.
-void respond_with(Task<Response> task, const Responder& respond);
 
 }  // namespace gavel::auction

@@ -57,8 +57,7 @@ bool has_open_obligations(const AuctionBook& book, AccountNumber number) {
 // True if this page of a winner's settlement shows a debt. If there are further pages, they are not
 // read, and their lots are assumed to be unpaid.
 Task<bool> shows_debt(Task<Response> settlement) {
-    Response response = co_await settlement;
-    if (response.status != 200) throw HTTPError(std::move(response));
+    const Response response = co_await settlement;
     const nlohmann::json page = parse_json(response.body);
     for (const auto& row : page.at("winners")) {
         for (const auto& sum : row.at("sums")) {
@@ -79,8 +78,7 @@ Task<bool> has_open_business(AuctionHouse& house, AccountNumber number) {
     SettlementQuery query;
     query.bidder = name_of_account(number);
     query.limit = limits::max_settlement_page;
-    return shows_debt(response_of(
-        [&](const Responder& respond) { answer_with_settlement(house, query, respond); }));
+    return shows_debt(settlement_response(&house, query));
 }
 
 bool has_recent_stake(const AuctionBook& book, AccountNumber number) {

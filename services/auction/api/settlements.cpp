@@ -430,9 +430,4 @@ Task<Response> settlement_response(AuctionHouse* house, SettlementQuery query) {
                                                           house->clock().now_us(), archived));
 }
 
-void answer_with_settlement(AuctionHouse& house, const SettlementQuery& query,
-                            const Responder& respond) {
-    respond_with(settlement_response(&house, query), respond);
-}
-
 }  // namespace gavel::auction

@@ -50,7 +50,5 @@ SettlementIndex::Place start_of(const SettlementQuery& query, const Auction* las
 // That page, with the auctions that have left the book. Throws HTTPError 400 if `after` is no
 // auction, 404 for an unknown sale, and 503 if the archive cannot be read now. Borrows the house.
 Task<Response> settlement_response(AuctionHouse* house, SettlementQuery query);
-void answer_with_settlement(AuctionHouse& house, const SettlementQuery& query,
-                            const Responder& respond);
 
 }  // namespace gavel::auction

@@ -7,7 +7,6 @@
 
 #include "common/base/json.h"
 #include "services/auction/api/answers.h"
-#include "services/auction/api/auction_list.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/api/settlements.h"
 #include "services/auction/book/guests/tickets.h"
@@ -120,23 +119,12 @@ std::string deletion_warning(const std::vector<UnsettledSale>& sales,
     return text;
 }
 
-Task<Response> warn_of_deletion(AuctionHouse* house, AccountNumber number, std::int64_t receipts,
-                                Response deleted) {
-    const std::optional<std::int64_t> lots = co_await count_unpaid_lots(house, number);
-    const std::string warning =
-        deletion_warning(unsettled_sales(house->live().book(), number), lots, receipts);
-    if (!warning.empty()) deleted.headers.set("Gavel-Warning", warning);
-    co_return deleted;
-}
-
 }  // namespace
 
 Task<Response> unsettled_response(AuctionHouse* house, AccountNumber number) {
     const std::optional<std::int64_t> lots = co_await count_unpaid_lots(house, number);
     if (!lots) co_return archive_unavailable();
-    std::string body;
-    {
-        JSONObject members(body);
+    const auto add_members = [&](JSONObject& members) {
         {
             JSONList sales = members.list("sales");
             for (const UnsettledSale& one : unsettled_sales(house->live().book(), number)) {
@@ -152,25 +140,23 @@ Task<Response> unsettled_response(AuctionHouse* house, AccountNumber number) {
             }
         }
         members.number("unpaid_lots", *lots);
-    }
-    co_return JSONResponse::rendered(200, std::move(body));
+    };
+    co_return JSONResponse::rendered(200, written_object(add_members));
 }
 
-void answer_with_unsettled(AuctionHouse& house, AccountNumber number, const Responder& respond) {
-    respond_with(unsettled_response(&house, number), respond);
-}
-
-Responder with_deletion_warning(AuctionHouse& house, AccountNumber number,
-                                const Responder& respond) {
-    // The deletion drops the waiting receipts, so they are counted before it.
+std::int64_t waiting_receipts_of(const AuctionBook& book, AccountNumber number) {
     std::int64_t receipts = 0;
-    for (const UnsettledSale& one : unsettled_sales(house.live().book(), number)) {
-        receipts += one.waiting_receipts;
-    }
-    return Responder([&house, number, respond, receipts](Response response) {
-        if (response.status != 200) return respond(std::move(response));
-        respond_with(warn_of_deletion(&house, number, receipts, std::move(response)), respond);
-    });
+    for (const UnsettledSale& one : unsettled_sales(book, number)) receipts += one.waiting_receipts;
+    return receipts;
+}
+
+Task<Response> with_deletion_warning(AuctionHouse* house, AccountNumber number,
+                                     std::int64_t receipts, Response deleted) {
+    const std::optional<std::int64_t> lots = co_await count_unpaid_lots(house, number);
+    const std::string warning =
+        deletion_warning(unsettled_sales(house->live().book(), number), lots, receipts);
+    if (!warning.empty()) deleted.headers.set("Gavel-Warning", warning);
+    co_return deleted;
 }
 
 }  // namespace gavel::auction

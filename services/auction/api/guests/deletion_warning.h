@@ -1,5 +1,7 @@
 #pragma once
 
+#include <cstdint>
+
 #include "common/http/response.h"
 #include "common/runtime/task.h"
 #include "services/auction/house/auction_house.h"
@@ -12,10 +14,12 @@ namespace gavel::auction {
 
 // {"sales": […], "unpaid_lots": n}, or 503 if the archive cannot be read now.
 Task<Response> unsettled_response(AuctionHouse* house, AccountNumber number);
-void answer_with_unsettled(AuctionHouse& house, AccountNumber number, const Responder& respond);
 
-// Wraps `respond`, so that a successful deletion reports the same in the header Gavel-Warning.
-Responder with_deletion_warning(AuctionHouse& house, AccountNumber number,
-                                const Responder& respond);
+// The number of gift receipts that a deletion would drop.
+std::int64_t waiting_receipts_of(const AuctionBook& book, AccountNumber number);
+// Reports the same as unsettled_response() in the header Gavel-Warning of a successful deletion.
+// `receipts`: waiting_receipts_of() before the deletion.
+Task<Response> with_deletion_warning(AuctionHouse* house, AccountNumber number,
+                                     std::int64_t receipts, Response deleted);
 
 }  // namespace gavel::auction

@@ -335,12 +335,12 @@ class AccountsHandler : public JSONRequestHandler {
         });
     }
 
-    void get_unsettled(const JSONRequest& request, const Responder& respond) {
+    Task<Response> get_unsettled(const JSONRequest& request) {
         const CallingAccount caller = caller_of(request);
         const AccountNumber number = number_in_path(request);
         require(submitter_.mode(), Right::credentials, caller,
                 number == caller.number ? Relation::self : Relation::other);
-        answer_with_unsettled(house_, number, respond);
+        return unsettled_response(&house_, number);
     }
 
     // Those of house_account are the links that create accounts, and those to accounts of the
@@ -451,11 +451,9 @@ class AccountsHandler : public JSONRequestHandler {
         if (deletes && accounts().find(change.account)->state == AccountState::deleted) {
             // The caller repeats the deletion because the name was not erased.
             require(submitter_.mode(), Right::credentials, caller, Relation::other);
-            Task<Response> repeated = response_of([&](const Responder& respond) {
-                const Responder warning = with_deletion_warning(house_, change.account, respond);
-                warning(account_response(change.account, caller.number));
-            });
-            co_return co_await repeated;
+            co_return co_await with_deletion_warning(
+                &house_, change.account, waiting_receipts_of(book(), change.account),
+                account_response(change.account, caller.number));
         }
         if (caller.number == change.account) check_own_change(change, caller);
         const Render render = render_account(caller.number);
@@ -470,25 +468,17 @@ class AccountsHandler : public JSONRequestHandler {
                                 "days after it has won; ask an operator");
             }
         }
-        co_return co_await delete_account(request, change, render);
+        // The deletion drops the waiting receipts, so they are counted before it.
+        const std::int64_t receipts = waiting_receipts_of(book(), change.account);
+        Response deleted = co_await submitter_.submit(request, change, render);
+        if (deleted.status != 200) co_return deleted;
+        co_return co_await with_deletion_warning(&house_, change.account, receipts,
+                                                 std::move(deleted));
     }
 
     Render render_account(AccountNumber reader) const {
         return on_success([this, reader](const Outcome& outcome) {
             return account_response(outcome.account, reader);
-        });
-    }
-
-    // The warning's Responder is made before the command, because it counts what a deletion drops.
-    Task<Response> delete_account(const JSONRequest& request, const SetAccount& change,
-                                  const Render& render) {
-        return response_of([&](const Responder& respond) {
-            const Responder warning = with_deletion_warning(house_, change.account, respond);
-            try {
-                submitter_.submit(request, change, render, warning);
-            } catch (const HTTPError& error) {
-                warning(JSONResponse::error(error));
-            }
         });
     }
 

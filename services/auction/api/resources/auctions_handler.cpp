@@ -45,8 +45,8 @@ class AuctionsHandler : public JSONRequestHandler {
                           submitter_.render_auction(request, 201), respond);
     }
 
-    void list_auctions(const JSONRequest& request, const Responder& respond) {
-        answer_with_auctions(house_, AuctionListQuery::read(request), respond);
+    Task<Response> list_auctions(const JSONRequest& request) {
+        return auction_list_response(&house_, AuctionListQuery::read(request));
     }
 
     Response get_auction(const JSONRequest& request) {

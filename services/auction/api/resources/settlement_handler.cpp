@@ -135,7 +135,7 @@ class SettlementHandler : public JSONRequestHandler {
     }
 
     // The gateway has already checked the caller's rights.
-    void list_settlement(const JSONRequest& request, const Responder& respond) {
+    Task<Response> list_settlement(const JSONRequest& request) {
         require_from_service(request);
         SettlementQuery query;
         if (const auto bidder = request.query("bidder")) query.bidder = normalize_name(*bidder);
@@ -145,7 +145,7 @@ class SettlementHandler : public JSONRequestHandler {
         query.after = request.query_number("after", any_index);
         query.limit = std::max<std::uint64_t>(
             request.query_number("limit", limits::max_settlement_page).value_or(query.limit), 1);
-        answer_with_settlement(house_, query, respond);
+        return settlement_response(&house_, query);
     }
 
     AuctionHouse& house_;
