@@ -32,7 +32,7 @@
 namespace gavel::gateway {
 namespace {
 
-// Forwards the request to its path without /api, at a service of runner/service_table.cpp.
+// Forwards the request to its path without /api, at a service of settings/service_table.h.
 RouteAction relayed_to(const char* service) {
     return RouteAction([service](const APIs& apis, const JSONRequest& request, CallerCheck check) {
         return std::get<RelayAPI*>(apis)->ask_listed(service, request, std::move(check));
