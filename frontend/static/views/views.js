@@ -1,5 +1,6 @@
 // Shows one view at a time, if the user may open it. The code and the styles of all views but
-// the list and a sale's public page are loaded when they are first needed.
+// the list and a sale's public page are loaded when they are first needed. A view has a `root`,
+// and those of the methods open(), close(), draw() and tick() that it needs.
 
 import { importEntry, retryLater } from '../connection/modules.js';
 import { loadStyle } from '../parts/load_style.js';
@@ -84,7 +85,7 @@ export class Views {
     }
     const another = view !== this.#open;
     if (another) {
-      this.#open?.close();
+      this.#open?.close?.();
       if (this.#open !== null) this.#open.root.hidden = true;
       view.root.hidden = false;
     }
@@ -93,7 +94,7 @@ export class Views {
     this.#title = page.name ?? null;
     document.body.dataset.view = view.root.className; // for styles outside the view
     this.#frame?.surround(page, view, address);
-    view.open(address, isReturn);
+    view.open?.(address, isReturn);
     if (!first && !isReturn) this.#begin(view, another);
   }
 
@@ -107,13 +108,13 @@ export class Views {
     if (this.#page !== null && this.#pageAt(this.#address) !== this.#page) this.#showAgain();
     this.#memory.restore();
     if (changes.all) this.#frame?.draw();
-    this.#open?.draw(changes);
+    this.#open?.draw?.(changes);
     this.#memory.restore();
   }
 
   tick() {
     this.#frame?.draw();
-    this.#open?.tick();
+    this.#open?.tick?.();
   }
 
   // Whatever the user's rights are. The front page is the list, unless its sale has a public page.

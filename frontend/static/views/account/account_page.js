@@ -125,8 +125,6 @@ export class AccountPage {
     this.#device.clear();
   }
 
-  tick() {}
-
   #signOutForm() {
     const here = button(texts.account.signOut);
     const everywhere = button(texts.account.signOutEverywhere);

@@ -71,8 +71,6 @@ export class CardPage {
     this.#query = new URLSearchParams();
   }
 
-  tick() {}
-
   draw() {
     const { identity, sales, house } = this.#model;
     const sale = sales.find(this.#saleId);

@@ -157,9 +157,6 @@ export class SignInPage {
     setText(this.#words, this.#explanation(joins, account));
   }
 
-  close() {}
-  tick() {}
-
   #explanation(joins, account) {
     if (joins && this.#kind === 'card' && !this.#asksName) {
       return texts.account.cardOf({ name: this.#knownName });

@@ -33,8 +33,4 @@ export class UnsubscribePage {
     this.#key = key;
     this.#status.show('');
   }
-
-  close() {}
-  draw() {}
-  tick() {}
 }

@@ -75,8 +75,6 @@ export class ChargesPage {
     for (const poll of this.#polls.splice(0)) poll.stop();
   }
 
-  tick() {}
-
   draw() {
     const { sale } = this.#sale;
     const entries = (this.#model.openWork?.entries ?? [])

@@ -55,9 +55,6 @@ export class CreditsPage {
     this.#found.close();
   }
 
-  tick() {}
-  draw() {}
-
   /** @param {Api.CreditList | null | undefined} answer see Poll */
   #show(answer) {
     if (!answer) {

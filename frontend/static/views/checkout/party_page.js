@@ -124,8 +124,6 @@ export class PartyPage {
     this.#frame.close();
   }
 
-  tick() {}
-
   draw() {
     const entries = this.#model.openWork?.entries;
     if (entries !== this.#work) this.panel.compareWork();

@@ -80,8 +80,6 @@ export class ReportPage {
     this.#payments.close();
   }
 
-  tick() {}
-
   draw() {
     const [{ sale }, { openWork }] = [this.#frame, this.#model];
     if (sale === null || openWork === undefined) return;

@@ -37,11 +37,6 @@ export class ComponentsPage {
       section('Dialogs', grid(dialog(false), dialog(true))),
       section('Tables', table()));
   }
-
-  open() {}
-  draw() {}
-  close() {}
-  tick() {}
 }
 
 function section(title, ...nodes) {

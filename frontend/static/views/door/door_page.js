@@ -118,7 +118,6 @@ export class DoorPage {
   }
 
   close() { this.#keepSlipsOf(''); }
-  draw() {}
   tick() { this.#search.poll(); }
 
   #focus() {

@@ -13,10 +13,6 @@ export class UnknownSalePage {
     this.#sales = sales;
   }
 
-  open() {}
-  close() {}
-  tick() {}
-
   draw() {
     setText(this.#note, this.#sales.loaded ? texts.frame.noSuchSale : texts.shell.loading);
   }

@@ -90,8 +90,6 @@ export class HistoryPage {
     this.#round += 1;
   }
 
-  tick() {}
-
   draw({ people }) {
     if (people) this.#changed = true;
     if (!this.#changed || this.#page === null) return;

@@ -133,8 +133,6 @@ export class AuditPage {
     this.#round += 1;
   }
 
-  tick() {}
-
   draw({ people }) {
     if (!this.#changed && !people) return;
     this.#changed = false;

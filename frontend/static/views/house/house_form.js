@@ -78,10 +78,6 @@ export class HouseForm {
     this.#refresh.close();
   }
 
-  tick() {}
-
-  draw() {}
-
   async #read() {
     this.#house.update(await readHouse());
     this.#refresh.close();

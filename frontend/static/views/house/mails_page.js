@@ -77,8 +77,6 @@ export class MailsPage {
     this.#watch.stop();
   }
 
-  tick() {}
-
   draw() {
     const { outbox, server, serverTrouble } = this.#watch;
     setText(this.#headline, this.#headlineWords);

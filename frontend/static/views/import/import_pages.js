@@ -39,8 +39,6 @@ export class GuestImportPage {
     this.#form.reload();
   }
 
-  close() {}
-  tick() {}
   draw() { this.#limit.follow(this.#sale.sale); }
 }
 
@@ -65,11 +63,6 @@ class SaleImportPage {
     this.#sale.open(address);
     this.#form.reload();
   }
-
-  close() {}
-  tick() {}
-
-  draw() {}
 }
 
 /** @extends {SaleImportPage<import('./result_import.js').ResultRow>} */

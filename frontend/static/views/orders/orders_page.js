@@ -115,8 +115,6 @@ export class OrdersPage {
     this.draw();
   }
 
-  tick() {}
-
   draw() {
     if (this.#isOpen) this.#drawEntries(false); // another clerk may have signed in
     const sale = this.#isOpen ? this.#sale.sale : null;

@@ -57,8 +57,6 @@ export class SaleItemsPage {
     this.#items.follow(null);
   }
 
-  tick() {}
-
   draw() {
     this.#tickets.draw(this.#sales.find(this.#saleId), this.#items.all);
   }

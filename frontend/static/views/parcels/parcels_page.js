@@ -67,10 +67,6 @@ export class ParcelsPage {
     clearPapers();
   }
 
-  tick() {}
-
-  draw() {}
-
   #readAgain() {
     const { id } = this.#sale;
     this.#poll?.stop();

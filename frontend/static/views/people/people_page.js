@@ -69,8 +69,6 @@ export class PeoplePage {
     clearInterval(this.#timer);
   }
 
-  tick() {}
-
   draw() {
     const { sale } = this.#sale;
     this.actions.hidden = !this.#identity.isOperator;

@@ -45,9 +45,6 @@ export class CardsPage {
     this.draw();
   }
 
-  close() {}
-  tick() {}
-
   draw() {
     this.#limit.follow(this.#sale.sale);
   }

@@ -54,8 +54,6 @@ export class GuestSheetPage {
   }
 
   close() { this.#result.clear(); }
-  tick() {}
-  draw() {}
 
   /**
    * @param {(parties: Api.DoorParty[], sale: Api.Sale) => Rows} rowsOf

@@ -42,9 +42,6 @@ export class LabelsPage {
     this.#sale.open(address);
   }
 
-  close() {}
-  tick() {}
-
   draw() {
     this.#model.backlog?.need(this.#sale.id);
   }

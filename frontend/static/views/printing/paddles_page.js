@@ -31,10 +31,6 @@ export class PaddlesPage {
     this.#sale.open(address);
   }
 
-  close() {}
-  tick() {}
-  draw() {}
-
   #prepare() {
     const typed = paddlesIn(this.#numbers.value);
     const problem = texts.room.paddlesWanted({ most: formatWhole(PADDLES_AT_ONCE) });

@@ -49,9 +49,6 @@ export class PosterPage {
     this.#links.update();
   }
 
-  close() {}
-  tick() {}
-
   draw({ people }) {
     this.#limit.follow(this.#sale.sale);
     if (people) this.#links.draw();

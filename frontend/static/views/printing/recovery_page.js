@@ -35,10 +35,6 @@ export class RecoveryPage {
     this.#form.status.show('');
   }
 
-  tick() {}
-
-  draw() {}
-
   #make() {
     this.#form.status.follow(
       /** @returns {Promise<{answer: Api.Link}>} */

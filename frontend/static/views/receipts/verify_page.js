@@ -76,10 +76,6 @@ export class VerifyPage {
     this.#keys.replaceChildren(...lines.map((parts) => element('li', {}, ...parts)));
   }
 
-  close() {}
-  tick() {}
-  draw() {}
-
   async #takeReceipt() {
     const { file } = this.#receiptFile;
     this.#signed = null;

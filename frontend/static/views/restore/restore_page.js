@@ -62,8 +62,6 @@ export class RestorePage {
     this.#stripe.close();
   }
 
-  tick() {}
-
   draw() {
     const { state = null, isPending = false } = this.#model.restore ?? {};
     setText(this.#state, stateWords(state, isPending));

@@ -49,8 +49,6 @@ export class AboutPage {
     this.#refresh.close();
   }
 
-  tick() {}
-
   draw() {
     const { house, identity } = this.#model;
     setText(this.#name, house.name);

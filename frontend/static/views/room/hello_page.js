@@ -17,8 +17,4 @@ export class HelloPage {
     this.#status.follow((onRetry) => write('POST', 'api/setup/phone', {}, onRetry),
       () => texts.room.phoneConnected);
   }
-
-  close() {}
-  tick() {}
-  draw() {}
 }

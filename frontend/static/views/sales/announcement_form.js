@@ -87,9 +87,6 @@ export class AnnouncementForm {
     this.#refresh.close();
   }
 
-  tick() {}
-  draw() {}
-
   #load() {
     this.#body.hidden = true;
     this.#tell.hidden = true;

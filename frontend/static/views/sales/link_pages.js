@@ -34,9 +34,6 @@ class LinkPage {
 
   get sale() { return this.#sale.sale; }
 
-  close() {}
-  tick() {}
-
   draw() {
     const links = this.#linksOf(this.#sale.sale).filter(({ isShown }) => isShown);
     const drawn = JSON.stringify(links);

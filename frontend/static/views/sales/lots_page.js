@@ -37,9 +37,6 @@ export class LotsPage {
     this.#table.sortBy(address.query.get('sort') ?? '');
   }
 
-  close() {}
-  tick() {}
-
   draw() {
     const { sale } = this.#sale;
     if (sale === null) return;

@@ -102,10 +102,6 @@ export class SaleForm {
     this.#refresh.close();
   }
 
-  tick() {}
-
-  draw() {}
-
   async #read() {
     const id = this.#id;
     if (id === null) return;

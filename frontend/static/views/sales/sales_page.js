@@ -61,8 +61,6 @@ export class SalesPage {
     this.#setup.stop();
   }
 
-  tick() {}
-
   draw() {
     this.#drawSteps();
     const { all } = this.#model.sales;

@@ -90,9 +90,6 @@ export class SellPage {
     this.#tabs.bids.hidden = !this.#identity.isOpenMode && !this.#identity.isOperator;
   }
 
-  close() {}
-  tick() {}
-
   #setSale() {
     this.#parts.lot.sale = this.#sale.sale;
     if (this.#parts.import) this.#parts.import.sale = this.#sale.sale;

@@ -35,11 +35,6 @@ export class ReprintPage {
   /** @param {import('../frame/page_sale.js').Address} address */
   open(address) { this.#sale.open(address); }
 
-  close() {}
-  tick() {}
-
-  draw() {}
-
   #make() {
     this.#form.status.follow(async () => {
       const guests = (await readPeopleOf(this.#sale.id))

@@ -86,8 +86,6 @@ export class SetupPage {
     this.#offSite.close();
   }
 
-  tick() {}
-
   draw() {
     const { setup, isUnavailable } = this.#watch;
     this.#unavailable.hidden = !isUnavailable;
