@@ -55,6 +55,7 @@ export class Views {
   // before: the address until now, if there is one.
   open(address, before) {
     this.#isFrontAnEvent = null;
+    cancelDialogs();
     return this.#show(address, this.#memory.enter(before));
   }
 
@@ -84,18 +85,22 @@ export class Views {
       return;
     }
     const another = view !== this.#open;
-    if (another) {
-      this.#open?.close?.();
-      if (this.#open !== null) this.#open.root.hidden = true;
-      view.root.hidden = false;
-    }
     const first = this.#open === null;
+    if (another && !first) this.#close();
+    view.root.hidden = false;
     this.#open = view;
     this.#title = page.name ?? null;
     document.body.dataset.view = view.root.className; // for styles outside the view
     this.#frame?.surround(page, view, address);
     view.open?.(address, isReturn);
     if (!first && !isReturn) this.#begin(view, another);
+  }
+
+  // A view also ends without a change of the address, for example when the session has expired.
+  #close() {
+    cancelDialogs();
+    this.#open.close?.();
+    this.#open.root.hidden = true;
   }
 
   async #showAgain() {
@@ -163,4 +168,9 @@ export class Views {
     }
     return this.#made.get(name);
   }
+}
+
+// A dialog asks about what its address shows. Its caller receives the same result as after Escape.
+function cancelDialogs() {
+  for (const dialog of document.querySelectorAll('dialog[open]')) dialog.close('');
 }
