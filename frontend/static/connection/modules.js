@@ -6,7 +6,7 @@ import { addTexts, language, LANGUAGES } from '../texts/texts.js';
 import { onReconnect } from './stream.js';
 
 const RETRY_MS = 2_000;
-const FAILURES_BEFORE_RELOAD = 2;
+const MOST_FAILURES_WHILE_SERVED = 2;
 
 /** @typedef {'guests' | 'staff' | 'workbook'} Entry The name of a file in entries/. */
 
@@ -14,10 +14,18 @@ const FAILURES_BEFORE_RELOAD = 2;
 const imports = new Map();
 let hasStaffTexts = false;
 let failures = 0;
-/** @type {Map<string, number>} By file: imports that failed although the server had it. */
+/** @type {Map<Entry, number>} Imports that failed although the server had the file. */
 const failuresWhileServed = new Map();
 let hasReconnected = false;
-onReconnect(() => { hasReconnected = true; });
+onReconnect(() => {
+  hasReconnected = true;
+  allowImportsAgain();
+});
+
+/** Lets importEntry() request the files again that it has given up on. */
+export function allowImportsAgain() {
+  failuresWhileServed.clear();
+}
 
 /**
  * @template [Module=unknown]
@@ -37,6 +45,7 @@ export async function importEntry(entry) {
  * @returns {Promise<unknown>}
  */
 async function load(entry) {
+  if ((failuresWhileServed.get(entry) ?? 0) >= MOST_FAILURES_WHILE_SERVED) return null;
   // Modules read texts while they load.
   if (entry === 'staff' && !hasStaffTexts) {
     const file = await requestTexts('staff');
@@ -52,10 +61,10 @@ async function load(entry) {
   try {
     // Some browsers remember a failed import and only try again with a new URL.
     return await import(failures === 0 ? href : `${href}?again=${failures}`);
-  } catch {
+  } catch (error) {
     failures += 1;
     reloadIfGone(path);
-    reloadIfStuck(href);
+    countIfServed(entry, href, error);
     return null;
   }
 }
@@ -76,15 +85,19 @@ export function retryLater(retry) {
 }
 
 /**
- * A retry changes only the entry's URL, not the URLs of the modules that it imports. If the browser
- * remembers that one of those failed, only a reload helps. A page that never lost its connection is
- * not reloaded, so that a broken module cannot cause a reload loop.
+ * If the import of a file that the server has fails repeatedly, further attempts are useless.
+ * Either the module throws, or the browser remembers that one of its imports has failed, since a
+ * retry changes only the entry's URL. A reload helps in the second case. A page that never lost its
+ * connection is not reloaded, so that a module that throws cannot cause a reload loop.
+ * @param {Entry} entry
  * @param {string} href
+ * @param {unknown} error of the import
  */
-async function reloadIfStuck(href) {
-  if (!hasReconnected) return;
+async function countIfServed(entry, href, error) {
   const isServed = await fetch(href, { cache: 'no-store' }).then(({ ok }) => ok, () => false);
-  const count = isServed ? (failuresWhileServed.get(href) ?? 0) + 1 : 0;
-  failuresWhileServed.set(href, count);
-  if (count >= FAILURES_BEFORE_RELOAD) reloadUnlessTyping();
+  const count = isServed ? (failuresWhileServed.get(entry) ?? 0) + 1 : 0;
+  failuresWhileServed.set(entry, count);
+  if (count < MOST_FAILURES_WHILE_SERVED) return;
+  console.error(error);
+  if (hasReconnected) reloadUnlessTyping();
 }

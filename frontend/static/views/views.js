@@ -2,7 +2,7 @@
 // the list and a sale's public page are loaded when they are first needed. A view has a `root`,
 // and those of the methods open(), close(), draw() and tick() that it needs.
 
-import { importEntry, retryLater } from '../connection/modules.js';
+import { allowImportsAgain, importEntry, retryLater } from '../connection/modules.js';
 import { loadStyle } from '../parts/load_style.js';
 import { ScrollMemory } from '../parts/scroll_memory.js';
 import { mayOpen, pageAt, PAGES } from '../state/pages.js';
@@ -56,6 +56,7 @@ export class Views {
   open(address, before) {
     this.#isFrontAnEvent = null;
     cancelDialogs();
+    allowImportsAgain();
     return this.#show(address, this.#memory.enter(before));
   }
 
