@@ -102,6 +102,7 @@ function draw() {
   if (redrawAll) changes.all = true;
   redrawAll = false;
   views.draw(changes);
+  badge.drawBar();
   const outbid = masthead.draw(store.auction(views.auctionId), views.section);
   if (views.title !== null) {
     setText(document.querySelector('title'),
@@ -175,6 +176,7 @@ setInterval(() => {
   if (document.hidden) return;
   if (serverClock.jumped()) measureClock();
   views.tick();
+  badge.drawBar();
 }, TICK_MS);
 setInterval(measureClock, CLOCK_MEASURED_MS);
 document.addEventListener('visibilitychange', measureClock);

@@ -9,6 +9,8 @@ export const REQUEST_RETRY_FIRST_MS = 300;
 export const REQUEST_RETRY_MAX_MS = 5_000;
 export const UNANSWERED_KEPT = 100;
 export const REFRESH_RETRY_MS = 3_000;
+// The page says that it is loading only after this time, so that the message does not flash.
+export const SLOW_LOAD_MS = 700;
 // The lots of a sale change together, and one request for the sales follows all of them.
 export const SALES_DELAY_MS = 250;
 export const SEARCH_DELAY_MS = 200;

@@ -2,8 +2,8 @@
 // higher than the one before, so an amount identifies a bid, and a wrong count shows that some are
 // missing. With rules amounts can fall or repeat, so the whole list is loaded again.
 
+import { Loader } from './loader.js';
 import { readWholeAuction } from './reads.js';
-import { Refresh } from './refresh.js';
 import { BIDS_RELOAD_MS } from '../limits.js';
 import { InvalidData, readBid } from '../state/auction.js';
 
@@ -14,7 +14,10 @@ export class BidList {
   #bids = [];
   #loaded = false;
   #problem = null;
-  #refresh = new Refresh(() => this.#read(), (error) => this.#finish(error));
+  // The lot's page shows the problem in the place of the bids.
+  #loader = new Loader((id) => readWholeAuction(id), {
+    isQuiet: true, onData: (whole) => this.#show(whole), onError: (error) => this.#finish(error),
+  });
   #timer = null;
   #unlisten;
 
@@ -27,7 +30,7 @@ export class BidList {
       event: (event) => this.#readEvent(event),
       auction: (before, after) => { if (after.id === id) this.#readLater(); },
     });
-    this.#refresh.open();
+    this.#loader.start(id);
   }
 
   // Oldest first; { bidder, amount, timestamp }.
@@ -38,9 +41,8 @@ export class BidList {
 
   close() {
     this.#unlisten();
-    this.#refresh.close();
+    this.#loader.stop();
     clearTimeout(this.#timer);
-    this.#onChange = () => {};
   }
 
   // After a correction amounts can fall without rules, too.
@@ -65,12 +67,11 @@ export class BidList {
     this.#timer ??= setTimeout(() => {
       this.#timer = null;
       const count = this.#store.auction(this.#id)?.bid_count ?? 0;
-      if (this.#bids.length < count) this.#refresh.now();
+      if (this.#bids.length < count) this.#loader.invalidate();
     }, BIDS_RELOAD_MS);
   }
 
-  async #read() {
-    const whole = await readWholeAuction(this.#id);
+  #show(whole) {
     try {
       this.#take(whole);
       this.#store.putAuction(whole);

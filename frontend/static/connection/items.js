@@ -2,7 +2,7 @@
 
 import { ITEMS_POLL_MS } from '../limits.js';
 import { pathFor } from '../state/audience.js';
-import { Poll } from './poll.js';
+import { answerAt, Loader } from './loader.js';
 import { read } from './requests.js';
 import { salePath } from './writes.js';
 
@@ -21,46 +21,16 @@ export async function readItems(saleId) {
   return items;
 }
 
-export class ItemWatch {
-  #onChange;
-  #pauseMs;
-  /** @type {string | null} */
-  #saleId = null;
-  /** @type {Poll<Api.Items> | null} */
-  #poll = null;
-  /** @type {Api.Item[]} */
-  all = [];
-  /** @type {'loading' | 'current' | 'unreachable'} */
-  state = 'loading';
-
-  /** @param {() => void} onChange is called after an answer that differs from the last one */
+/**
+ * Its key is a sale's id.
+ * @extends {Loader<Api.Items>}
+ */
+export class ItemWatch extends Loader {
+  /** @param {() => void} onChange */
   constructor(onChange, pauseMs = ITEMS_POLL_MS) {
-    this.#onChange = onChange;
-    this.#pauseMs = pauseMs;
+    super(answerAt((saleId) => pathFor(itemsPath(saleId)), 'items'),
+      { ifAbsent: { items: [] }, pauseMs, onChange });
   }
 
-  /** @param {string | null} saleId null stops the requests */
-  follow(saleId) {
-    if (saleId === this.#saleId) return;
-    this.#saleId = saleId;
-    this.all = [];
-    this.state = 'loading';
-    this.refresh();
-  }
-
-  refresh() {
-    this.#poll?.stop();
-    if (this.#saleId === null) return;
-    this.#poll = new Poll(pathFor(itemsPath(this.#saleId)), {
-      isAnswer: ({ items }) => Array.isArray(items),
-      pauseMs: this.#pauseMs,
-      show: (answer = { items: [] }) => {
-        const before = JSON.stringify([this.state, this.all]);
-        this.state = answer === null ? 'unreachable' : 'current';
-        this.all = answer?.items ?? this.all;
-        if (JSON.stringify([this.state, this.all]) !== before) this.#onChange();
-      },
-    });
-    this.#poll.start();
-  }
+  get all() { return this.data?.items ?? []; }
 }

@@ -1,7 +1,7 @@
 // Reads the outbox and the state of the mail server regularly, for operators.
 
 import { MAILS_POLL_MS } from '../limits.js';
-import { Poll } from './poll.js';
+import { answerAt, Loader } from './loader.js';
 
 /**
  * @typedef {Api.Outbox} Outbox
@@ -15,27 +15,24 @@ export class MailWatch {
   outbox = null;
   /** @type {MailServer | null | undefined} */
   server = null;
-  #polls;
+  #loaders;
 
-  /** @param {() => void} onChange called after each request */
+  /** @param {() => void} onChange */
   constructor(onChange) {
-    this.#polls = [
-      new Poll('api/outbox', {
-        isAnswer: (/** @type {Outbox} */ answer) => Array.isArray(answer.mails),
-        show: (/** @type {Outbox | null | undefined} */ answer) => {
-          this.outbox = answer;
-          onChange();
-        },
-        pauseMs: MAILS_POLL_MS,
-      }),
-      new Poll('api/mails/server', {
-        isAnswer: (/** @type {MailServer} */ answer) => Number.isFinite(answer.sign_in_mails),
-        show: (/** @type {MailServer | null | undefined} */ answer) => {
-          this.server = answer;
-          onChange();
-        },
-        pauseMs: MAILS_POLL_MS,
-      }),
+    /**
+     * @template Answer
+     * @param {import('./loader.js').Source<Answer>} source
+     * @param {(answer: Answer | null | undefined) => void} keep
+     */
+    const poll = (source, keep) => new Loader(source, {
+      isQuiet: true, pauseMs: MAILS_POLL_MS, onChange,
+      onData: keep, onError: ({ isAbsent }) => keep(isAbsent ? undefined : null),
+    });
+    this.#loaders = [
+      poll(answerAt('api/outbox', 'mails'),
+        (/** @type {MailWatch['outbox']} */ answer) => { this.outbox = answer; }),
+      poll(answerAt('api/mails/server', (/** @type {MailServer} */ answer) => (
+        Number.isFinite(answer.sign_in_mails))), (answer) => { this.server = answer; }),
     ];
   }
 
@@ -49,11 +46,7 @@ export class MailWatch {
   /** @returns {boolean} */
   get hasFailed() { return (this.outbox?.failed ?? 0) > 0; }
 
-  start() {
-    for (const poll of this.#polls) poll.start();
-  }
-
-  stop() {
-    for (const poll of this.#polls) poll.stop();
+  follow(isWanted = true) {
+    for (const loader of this.#loaders) loader.follow(isWanted ? '' : null);
   }
 }

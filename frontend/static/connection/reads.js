@@ -1,8 +1,7 @@
 // Requests that read data. All throw a RequestError.
 
 import { HISTORY_EXPORT_PAGE, PEOPLE_A_REQUEST, REQUEST_TIMEOUT_MS } from '../limits.js';
-import { texts } from '../texts/texts.js';
-import { read, readTagged, RequestError } from './requests.js';
+import { read, readTagged, unexpectedAnswer } from './requests.js';
 import { winnersIn } from '../state/settlement.js';
 import { auctionPath, salePath } from './writes.js';
 
@@ -36,7 +35,7 @@ export function readHouse() {
 // Returns [{ path, link, qr }] for paths of the dashboard; see parts/qr_code.js.
 export async function readCodes(paths) {
   const { codes } = await read(`api/codes?${new URLSearchParams({ paths })}`);
-  if (!Array.isArray(codes)) throw unexpected();
+  if (!Array.isArray(codes)) throw unexpectedAnswer();
   return codes;
 }
 
@@ -60,7 +59,7 @@ export async function readHistory({ after = 0, limit = HISTORY_EXPORT_PAGE, auct
   const query = new URLSearchParams({ shape: 'full', after, limit });
   if (auctionId !== null) query.set('auction_id', auctionId);
   const answer = await read(`api/history?${query}`, LONG_TIMEOUT);
-  if (!Array.isArray(answer.events)) throw unexpected();
+  if (!Array.isArray(answer.events)) throw unexpectedAnswer();
   return { events: answer.events, next: answer.next ?? null };
 }
 
@@ -69,7 +68,7 @@ export async function readAccounts() {
   const all = [];
   for (let after = 0; after !== null;) {
     const page = await read(`api/accounts?after=${after}&limit=${PEOPLE_A_REQUEST}`, LONG_TIMEOUT);
-    if (!Array.isArray(page.accounts)) throw unexpected();
+    if (!Array.isArray(page.accounts)) throw unexpectedAnswer();
     all.push(...page.accounts);
     after = page.next ?? null;
   }
@@ -83,7 +82,7 @@ export async function readSettlement(saleId = null) {
     const given = Object.entries({ sale_id: saleId, after }).filter(([, value]) => value !== null);
     const query = given.length === 0 ? '' : `?${new URLSearchParams(given)}`;
     const page = await read(`api/settlement${query}`, LONG_TIMEOUT);
-    if (!Array.isArray(page.winners)) throw unexpected();
+    if (!Array.isArray(page.winners)) throw unexpectedAnswer();
     pages.push(page);
     after = page.next ?? null;
   }
@@ -94,7 +93,7 @@ export async function readSettlement(saleId = null) {
 export async function readPurchases({ account, name }) {
   const query = account === null ? `?${new URLSearchParams({ bidder: name })}` : '';
   const { winners, offers = [] } = await read(`api/settlement/me${query}`, LONG_TIMEOUT);
-  if (!Array.isArray(winners) || !Array.isArray(offers)) throw unexpected();
+  if (!Array.isArray(winners) || !Array.isArray(offers)) throw unexpectedAnswer();
   return { winners, offers };
 }
 
@@ -104,15 +103,11 @@ export async function readAudit({ account, after, limit }) {
   if (account !== '') query.set('account', account);
   if (after !== null) query.set('after', after);
   const { rows, next = null } = await read(`api/audit?${query}`, LONG_TIMEOUT);
-  if (!Array.isArray(rows)) throw unexpected();
+  if (!Array.isArray(rows)) throw unexpectedAnswer();
   return { rows, next };
 }
 
 function expect(value, type) {
-  if (value === null || typeof value !== type) throw unexpected();
+  if (value === null || typeof value !== type) throw unexpectedAnswer();
   return value;
-}
-
-function unexpected() {
-  return new RequestError(texts.errors.unreadable({ status: 200 }));
 }

@@ -21,6 +21,19 @@ export class RequestError extends Error {
   // True if the server has not refused the request: there was no answer, a success that cannot be
   // read, or a failure. A write may have taken effect, and the same request may succeed later.
   get isTemporary() { return this.status < 300 || isFailure(this.status); }
+
+  // True if the server does not have the resource, or the user may not see it.
+  get isAbsent() { return [401, 403, 404].includes(this.status); }
+}
+
+// For a catch block that handles failed requests. Any other error is a bug, and is thrown again.
+export function assertRequestError(error) {
+  if (!(error instanceof RequestError)) throw error;
+}
+
+// For a success whose content is not what the API describes.
+export function unexpectedAnswer() {
+  return new RequestError(texts.errors.unreadable({ status: 200 }));
 }
 
 // An error of a proxy, or of a server that fails, starts, stops or elects a leader. 501 (not

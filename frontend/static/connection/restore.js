@@ -1,7 +1,7 @@
 // Reads the state of the last restore, and polls it until an operator has confirmed everything.
 
 import { RESTORE_POLL_MS } from '../limits.js';
-import { Poll } from './poll.js';
+import { answerAt, Loader } from './loader.js';
 import { onReconnect } from './stream.js';
 import { write } from './writes.js';
 
@@ -10,13 +10,11 @@ export class RestoreWatch {
   state = null;
   /** The user has opened the page that confirms the restore, or has declined to. */
   wasPageOffered = false;
-  #isWanted = false;
   #onChange;
-  /** @type {Poll<Api.Restore>} */
-  #poll = new Poll('api/restore', {
-    isAnswer: ({ numbers }) => numbers !== undefined,
-    pauseMs: RESTORE_POLL_MS,
-    show: (answer) => { if (answer) this.#take(answer); },
+  /** @type {Loader<Api.Restore>} */
+  #loader = new Loader(answerAt('api/restore', ({ numbers }) => numbers !== undefined), {
+    isQuiet: true, outlivesView: true, onData: (state) => this.#take(state),
+    pauseMs: (state) => (state === null || isPending(state) ? RESTORE_POLL_MS : null),
   });
 
   /** @param {() => void} onChange */
@@ -28,7 +26,7 @@ export class RestoreWatch {
 
   /** Whether something is left for an operator to confirm. */
   get isPending() {
-    return this.state !== null && !(this.state.confirmed && this.state.desk_payments_entered);
+    return this.state !== null && isPending(this.state);
   }
 
   /**
@@ -41,9 +39,7 @@ export class RestoreWatch {
 
   /** @param {boolean} isWanted false stops the requests */
   follow(isWanted) {
-    if (isWanted === this.#isWanted) return;
-    this.#isWanted = isWanted;
-    this.refresh();
+    this.#loader.follow(isWanted ? '' : null);
   }
 
   /**
@@ -58,15 +54,18 @@ export class RestoreWatch {
   }
 
   refresh() {
-    this.#poll.stop();
-    if (this.#isWanted) this.#poll.start();
+    this.#loader.refresh();
   }
 
   /** @param {Api.Restore} state */
   #take(state) {
     const hasChanged = JSON.stringify(state) !== JSON.stringify(this.state);
     this.state = state;
-    if (!this.isPending) this.#poll.stop();
     if (hasChanged) this.#onChange();
   }
+}
+
+/** @param {Api.Restore} state */
+function isPending(state) {
+  return !(state.confirmed && state.desk_payments_entered);
 }

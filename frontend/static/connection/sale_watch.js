@@ -2,48 +2,37 @@
 // polls one while it shows these.
 
 import { pathFor } from '../state/audience.js';
-import { Poll } from './poll.js';
+import { answerAt, Loader } from './loader.js';
 
-export class SaleWatch {
-  #onChange;
-  #pauseMs;
-  /** @type {string | null} */
-  #saleId = null;
-  /** @type {Poll<Api.OneSale> | null} */
-  #poll = null;
-  /** @type {Api.Sale | null} null until the first answer, and for a sale that is gone */
+/**
+ * Its key is a sale's id.
+ * @extends {Loader<Partial<Api.OneSale>>}
+ */
+export class SaleWatch extends Loader {
+  /**
+   * It stays when the view closes, so that the page is complete at once when the user comes back.
+   * @type {Api.Sale | null} null until the first answer, and for a sale that is gone
+   */
   sale = null;
 
   /**
-   * @param {() => void} onChange is called after an answer that differs from the last one
+   * @param {() => void} onChange
    * @param {number} pauseMs
    */
   constructor(onChange, pauseMs) {
-    this.#onChange = onChange;
-    this.#pauseMs = pauseMs;
-  }
-
-  /** @param {string | null} saleId null stops the requests */
-  follow(saleId) {
-    if (saleId === this.#saleId) return;
-    if (saleId !== null && saleId !== this.sale?.id) this.sale = null;
-    this.#saleId = saleId;
-    this.refresh();
-  }
-
-  refresh() {
-    this.#poll?.stop();
-    if (this.#saleId === null) return;
-    this.#poll = new Poll(pathFor(`api/sales/${encodeURIComponent(this.#saleId)}`), {
-      isAnswer: ({ sale }) => typeof sale?.id === 'string',
-      pauseMs: this.#pauseMs,
-      show: (answer) => {
-        const sale = answer?.sale ?? null;
-        if (answer === null || JSON.stringify(sale) === JSON.stringify(this.sale)) return;
-        this.sale = sale;
-        this.#onChange();
+    super(answerAt((id) => pathFor(`api/sales/${encodeURIComponent(id)}`),
+      ({ sale }) => typeof sale?.id === 'string'), {
+      ifAbsent: {}, pauseMs,
+      onChange: () => {
+        if (this.data !== null) this.sale = this.data.sale ?? null;
+        onChange();
       },
     });
-    this.#poll.start();
+  }
+
+  /** @param {string | null} saleId */
+  start(saleId) {
+    if (saleId !== null && saleId !== this.sale?.id) this.sale = null;
+    super.start(saleId);
   }
 }

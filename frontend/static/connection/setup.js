@@ -4,7 +4,7 @@ import {
   DOWNLOAD_ATTEMPTS, REQUEST_RETRY_MAX_MS, RESTART_POLL_MS, RESTART_WAIT_MS, SETUP_TIMEOUT_MS,
 } from '../limits.js';
 import { texts } from '../texts/staff_texts.js';
-import { Poll } from './poll.js';
+import { answerAt, Loader } from './loader.js';
 import { errorOf, jsonOf, read, request, RequestError, timeoutSignal } from './requests.js';
 import { pause, write } from './writes.js';
 
@@ -16,8 +16,8 @@ export class SetupWatch {
   /** Until this time, a failed poll is expected, because save() has restarted the server. */
   #restartsUntil = 0;
   #onChange;
-  /** @type {Poll<Api.Setup>} */
-  #poll;
+  /** @type {Loader<Api.Setup>} */
+  #loader;
 
   /**
    * @param {() => void} onChange
@@ -25,22 +25,15 @@ export class SetupWatch {
    */
   constructor(onChange, pauseMs) {
     this.#onChange = onChange;
-    this.#poll = new Poll('api/setup', {
-      isAnswer: ({ address }) => address !== undefined,
-      show: (answer) => {
-        if (answer) this.#take(answer);
-        else this.#noteUnavailable(answer === null && Date.now() > this.#restartsUntil);
-      },
-      pauseMs,
+    this.#loader = new Loader(answerAt('api/setup', ({ address }) => address !== undefined), {
+      isQuiet: true, pauseMs, onData: (setup) => this.#take(setup),
+      onError: (error) => (
+        this.#noteUnavailable(!error.isAbsent && Date.now() > this.#restartsUntil)),
     });
   }
 
   start() {
-    this.#poll.start();
-  }
-
-  stop() {
-    this.#poll.stop();
+    this.#loader.follow();
   }
 
   /** @returns {Promise<Api.Setup>} */

@@ -1,6 +1,7 @@
 // The top of the page: navigation, the user's name, the number of outbid auctions, and the
 // connection.
 
+import { retryLoaders, statusOfLoaders } from '../connection/loader.js';
 import { importEntry } from '../connection/modules.js';
 import { shortened } from '../format/text.js';
 import { formatMoney, formatTime, formatWhole } from '../format/locale.js';
@@ -166,15 +167,20 @@ const WORDS = {
   offline: texts.shell.offline,
 };
 
-// Shows that the data is not current, with the time of the last update. While it is, only screen
-// readers find the state.
+// Shows a bar while the event stream is interrupted, and while the data of a Loader is slow to
+// arrive, missing or outdated. Otherwise only screen readers find the state of the stream.
 export class ConnectionBadge {
   #badge = document.getElementById('connection');
   #stale = document.getElementById('stale');
   #staleWords = document.getElementById('stale-words');
+  #retry = document.getElementById('stale-retry');
+  #streamWords = ''; // empty while the stream works
 
-  constructor(onRetry) {
-    document.getElementById('stale-retry').addEventListener('click', onRetry);
+  constructor(reconnect) {
+    this.#retry.addEventListener('click', () => {
+      if (this.#streamWords !== '') reconnect();
+      retryLoaders();
+    });
   }
 
   // lastReceivedAt: local Unix time of the last data.
@@ -183,8 +189,26 @@ export class ConnectionBadge {
     setText(this.#badge, WORDS[state]);
     const stale = state === 'reconnecting' || state === 'offline';
     setData(document.body, 'stale', String(stale));
-    this.#stale.hidden = !stale;
     const sentence = state === 'offline' ? texts.shell.staleOffline : texts.shell.staleInterrupted;
-    setText(this.#staleWords, stale ? sentence({ time: formatTime(lastReceivedAt) }) : '');
+    this.#streamWords = stale ? sentence({ time: formatTime(lastReceivedAt) }) : '';
+    this.drawBar();
   }
+
+  drawBar() {
+    const status = statusOfLoaders();
+    // The stream's sentence already says that the page is not current.
+    const addsNews = status?.state === 'failed' || (status !== null && this.#streamWords === '');
+    const words = `${this.#streamWords} ${addsNews ? loadWords(status) : ''}`.trim();
+    if (words === this.#staleWords.textContent) return;
+    setText(this.#staleWords, words);
+    this.#stale.hidden = words === '';
+    this.#retry.hidden = words === texts.shell.loading;
+  }
+}
+
+function loadWords({ state, error, since }) {
+  if (state === 'loading') return texts.shell.loading;
+  const reason = error.message;
+  return state === 'failed' ? texts.shell.loadFailed({ reason })
+    : texts.shell.loadOutdated({ time: formatTime(since / 1000), reason });
 }

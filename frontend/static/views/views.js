@@ -2,6 +2,7 @@
 // the list and a sale's public page are loaded when they are first needed. A view has a `root`,
 // and those of the methods open(), close(), draw() and tick() that it needs.
 
+import { stopLoadersOfView } from '../connection/loader.js';
 import { allowImportsAgain, importEntry, retryLater } from '../connection/modules.js';
 import { loadStyle } from '../parts/load_style.js';
 import { ScrollMemory } from '../parts/scroll_memory.js';
@@ -100,6 +101,7 @@ export class Views {
   // A view also ends without a change of the address, for example when the session has expired.
   #close() {
     cancelDialogs();
+    stopLoadersOfView();
     this.#open.close?.();
     this.#open.root.hidden = true;
   }

@@ -23,20 +23,6 @@ declare module '*/images.js' {
   function uploadImage(file: Blob, onProgress: (share: number) => void): Promise<Api.ImageHash>;
 }
 
-declare module '*/poll.js' {
-  class Poll<Answer = unknown> {
-    constructor(path: string, options: {
-      lists?: string[];
-      isAnswer: (answer: Answer) => boolean;
-      isAbsent?: (answer: Answer) => boolean;
-      show: (answer: Answer | null | undefined) => void;
-      pauseMs?: number;
-    });
-    start(): void;
-    stop(): void;
-  }
-}
-
 declare module '*/reads.js' {
   interface LotFilter {
     status?: Api.AuctionStatus | null;
@@ -53,16 +39,6 @@ declare module '*/reads.js' {
   function readAccounts(): Promise<Account[]>;
 }
 
-declare module '*/refresh.js' {
-  class Refresh {
-    constructor(read: () => Promise<void>,
-      showError: (error: import('*/requests.js').RequestError) => void);
-    open(): void;
-    now(): Promise<void>;
-    close(): void;
-  }
-}
-
 declare module '*/requests.js' {
   class RequestError extends Error {
     constructor(message: string, status?: number, code?: Api.ErrorCode | '', answer?: unknown);
@@ -71,7 +47,10 @@ declare module '*/requests.js' {
     answer: unknown;
     param: string;
     readonly isTemporary: boolean;
+    readonly isAbsent: boolean;
   }
+  function assertRequestError(error: unknown): asserts error is RequestError;
+  function unexpectedAnswer(): RequestError;
   type ReadOptions = { timeoutMs?: number; signal?: AbortSignal };
   /** The answer is `unknown` until the variable that takes it names its schema. */
   function read<Answer = unknown>(path: string, options?: ReadOptions): Promise<Answer>;

@@ -47,7 +47,7 @@ declare module '*/bids_page.js' {
     constructor(model: Model, requestDraw: () => void);
     readonly root: HTMLElement;
     open(address: { query: URLSearchParams }, isSought: boolean, isReturn: boolean): void;
-    close(): void;
+    readonly hasFailed: boolean;
     draw(): void;
   }
 }

@@ -397,8 +397,8 @@ scenario('an HTML answer gives an error message', async (dashboard, gavel) => {
   await expectText(dashboard.bidStatus, /The result of this attempt is not known\.$/);
   await dashboard.page.route('**/api/history*', (route) => route.fulfill(html));
   await dashboard.go('#/history');
-  await expectText(dashboard.page.locator('.table-status'),
-    'The server’s answer cannot be read (status 200).');
+  await expectText(dashboard.page.locator('#stale-words'),
+    'Some data on this page could not be loaded. The server’s answer cannot be read (status 200).');
 });
 
 scenario('a view that cannot be loaded gives a message and can be opened again',

@@ -111,7 +111,8 @@ scenario('an error of the history service is shown', async (dashboard) => {
     status: 503, json: { error: 'history is catching up, try again' },
   }));
   await dashboard.go('#/history');
-  await expectText(dashboard.page.locator('.table-status'), 'history is catching up, try again');
+  await expectText(dashboard.stale,
+    /^Some data on this page could not be loaded\. history is catching up, try again\s+Try now$/);
   await dashboard.page.getByRole('button', { name: 'Download CSV' }).click();
   await expectText(dashboard.page.locator('.export-status'), 'history is catching up, try again');
 });

@@ -1,10 +1,10 @@
 // Shows whether Stripe accepts the house's API calls, offers a test of that, and lists the payments
 // that belong to no buyer, except for those that FoundPayments lists.
 
-import { Poll } from '../../connection/poll.js';
+import { answerAt, Loader } from '../../connection/loader.js';
 import { write } from '../../connection/writes.js';
 import { formatTime } from '../../format/locale.js';
-import { INVOICES_POLL_MS } from '../../limits.js';
+import { ABSENT_POLL_MS, INVOICES_POLL_MS } from '../../limits.js';
 import { button } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
@@ -28,12 +28,10 @@ export class CardStatusPanel {
   #status = new FormStatus(this.#actions);
   root = element('section', { className: 'panel card-status', hidden: true },
     element('h3', { textContent: texts.paying.status }), this.#state, this.#notes, this.#actions);
-  /** @type {Poll<Api.CardStatus>} */
-  #poll = new Poll('api/cards', {
-    isAnswer: ({ problems }) => Array.isArray(problems),
-    isAbsent: ({ enabled }) => !enabled,
-    pauseMs: INVOICES_POLL_MS,
-    show: (answer) => answer && this.#show(answer),
+  /** @type {Loader<Api.CardStatus>} */
+  #loader = new Loader(answerAt('api/cards', 'problems'), {
+    isQuiet: true, onData: (status) => this.#show(status),
+    pauseMs: (status) => (status?.enabled === false ? ABSENT_POLL_MS : INVOICES_POLL_MS),
   });
 
   /** @param {Model} model */
@@ -42,11 +40,7 @@ export class CardStatusPanel {
   }
 
   open() {
-    this.#poll.start();
-  }
-
-  close() {
-    this.#poll.stop();
+    this.#loader.start();
   }
 
   /** @param {OnRetry} onRetry */

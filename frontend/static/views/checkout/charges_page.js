@@ -1,7 +1,7 @@
 // Charges all saved cards of a sale: a preview with its sum, one confirmation, and the progress.
 
 import { chargeCards, chargesPath } from '../../connection/charges.js';
-import { Poll } from '../../connection/poll.js';
+import { answerAt, Loader } from '../../connection/loader.js';
 import { CHARGE_POLL_MS, CHARGES_SHOWN, INVOICES_POLL_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { cardWords } from '../../parts/card_words.js';
@@ -28,11 +28,17 @@ export class ChargesPage {
   #model;
   #sale;
   #work;
-  /** @type {{start: () => void, stop: () => void}[]} */
-  #polls = [];
-  /** @type {Api.ChargePreview | null} */
-  #preview = null;
-  #isUnreachable = false;
+  /** @type {Loader<Api.ChargePreview>} */
+  #preview = new Loader(answerAt((id) => `${chargesPath(id)}/preview`, 'due', ['due']),
+    { pauseMs: INVOICES_POLL_MS, onChange: () => this.#drawPreview() });
+  /** @type {Loader<Api.ChargeList>} */
+  #charges = new Loader(answerAt(chargesPath, 'charges', ['charges']),
+    { pauseMs: CHARGE_POLL_MS, onData: (list) => this.#drawResults(list) });
+  /** @type {Loader<Api.CardStatus>} */
+  #cards = new Loader(answerAt('api/cards', 'problems'), {
+    isQuiet: true, pauseMs: INVOICES_POLL_MS,
+    onData: ({ failing }) => { this.#failure.hidden = !failing; },
+  });
   /** @type {string | null} changes whenever a charge is added or decided */
   #lastProgress = null;
   #failure = element('section', { className: 'panel', role: 'alert', hidden: true },
@@ -68,11 +74,7 @@ export class ChargesPage {
   /** @param {{saleId: string | null}} address */
   open(address) {
     this.#sale.open(address);
-    this.#readAgain();
-  }
-
-  close() {
-    for (const poll of this.#polls.splice(0)) poll.stop();
+    for (const loader of [this.#preview, this.#charges, this.#cards]) loader.start(this.#sale.id);
   }
 
   draw() {
@@ -85,42 +87,12 @@ export class ChargesPage {
   }
 
   #forget() {
-    this.#preview = null;
     this.#lastProgress = null;
     this.#resultPanel.hidden = true;
   }
 
   #readAgain() {
-    const { id } = this.#sale;
-    this.close();
-    if (id === null) return;
-    this.#polls = [
-      new Poll(`${chargesPath(id)}/preview`, {
-        lists: ['due'],
-        isAnswer: (/** @type {Api.ChargePreview} */ { due }) => Array.isArray(due),
-        pauseMs: INVOICES_POLL_MS,
-        show: (/** @type {Api.ChargePreview | null | undefined} */ answer) => {
-          this.#preview = answer ?? null;
-          this.#isUnreachable = answer === null;
-          this.#drawPreview();
-        },
-      }),
-      new Poll(chargesPath(id), {
-        lists: ['charges'],
-        isAnswer: (/** @type {Api.ChargeList} */ { charges }) => Array.isArray(charges),
-        pauseMs: CHARGE_POLL_MS,
-        show: (/** @type {Api.ChargeList | null | undefined} */ answer) => (
-          answer && this.#drawResults(answer)),
-      }),
-      new Poll('api/cards', {
-        isAnswer: (/** @type {Api.CardStatus} */ { problems }) => Array.isArray(problems),
-        pauseMs: INVOICES_POLL_MS,
-        show: (/** @type {Api.CardStatus | null | undefined} */ answer) => {
-          if (answer) this.#failure.hidden = !answer.failing;
-        },
-      }),
-    ];
-    for (const poll of this.#polls) poll.start();
+    for (const loader of [this.#preview, this.#charges, this.#cards]) loader.refresh();
   }
 
   /** @param {Api.DueCharge | Api.ListedCharge} row */
@@ -132,7 +104,7 @@ export class ChargesPage {
   /** What the operator should know before she confirms. */
   #warnings() {
     const { sale } = this.#sale;
-    const { due = [], without_card: without = 0, restore } = this.#preview ?? {};
+    const { due = [], without_card: without = 0, restore } = this.#preview.data ?? {};
     const above = due.filter(({ obstacle }) => obstacle === 'above_consent').length;
     return [
       restore?.searching ? texts.charging.searching : '',
@@ -146,17 +118,17 @@ export class ChargesPage {
   }
 
   #drawPreview() {
-    const preview = this.#preview;
+    const preview = this.#preview.data;
     const { isOperator } = this.#model.identity;
     const warnings = [...this.#warnings(), ...isOperator ? [] : [texts.charging.onlyOperators]];
     const { due = [], total = 0, currency = '', restore } = preview ?? {};
     const waiting = due.filter(({ obstacle }) => obstacle !== 'charge_pending');
     const [count, amount] = [due.filter(isReady).length, moneyOf(total, currency)];
-    const unknown = this.#isUnreachable ? texts.errors.unreachable : texts.shell.loading;
-    setText(this.#sum, preview === null ? unknown : texts.charging.ready({ count, amount }));
+    setText(this.#sum, preview === null ? '' : texts.charging.ready({ count, amount }));
     this.#notes.replaceChildren(...warnings.map((words) => element('li', {}, words)));
     setText(this.#charge, texts.charging.chargeAll({ count, amount }));
-    this.#charge.hidden = !isOperator || restore !== undefined || !due.some(isSent);
+    this.#charge.hidden = !isOperator || restore !== undefined || !due.some(isSent)
+      || this.#preview.state !== 'current';
     this.#due.root.hidden = waiting.length === 0;
     this.#due.show(waiting.map((row) => this.#due.row(row.bidder, [
       this.#buyerOf(row), cardWords(row.card), dataText(remarkOn(row)),
@@ -191,8 +163,8 @@ export class ChargesPage {
   /** Sends the amounts that the operator saw in the preview, even if bills have changed since. */
   async #askToCharge() {
     const { id } = this.#sale;
-    if (id === null || this.#preview === null) return;
-    const wanted = this.#preview.due.filter(isSent)
+    if (id === null || this.#preview.data === null) return;
+    const wanted = this.#preview.data.due.filter(isSent)
       .map(({ account, amount }) => ({ account: account ?? 0, amount }));
     const action = this.#charge.textContent ?? '';
     const work = this.#work.root.hidden ? []

@@ -1,7 +1,7 @@
 // The frame of the pages that settle a sale. It tracks their sale and polls one resource of that
 // sale, since invoices have no events.
 
-import { Poll } from '../../connection/poll.js';
+import { answerAt, Loader } from '../../connection/loader.js';
 import { salePath } from '../../connection/writes.js';
 import { INVOICES_POLL_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
@@ -14,10 +14,8 @@ export class CheckoutFrame {
   #sale;
   #source;
   #note = element('p', { className: 'empty', role: 'status' });
-  #isOpen = false;
-  /** @type {Poll<Record<string, Answer>> | null} */
-  #poll = null;
-  #answer = '';
+  /** @type {Loader<Record<string, Answer>>} */
+  #loader;
 
   /** Holds the page's content. It is hidden if the page needs a sale and the address has none. */
   body = element('div');
@@ -31,7 +29,16 @@ export class CheckoutFrame {
    *   polled. show() is called when the answer changes, and with null when the sale does.
    */
   constructor(model, source) {
+    const { member = '', query = '', lists, show } = source;
     this.#source = source;
+    this.#loader = new Loader(answerAt((id) => `${salePath(id)}/${member}${query}`,
+      (answer) => typeof answer[member] === 'object', lists), {
+      pauseMs: INVOICES_POLL_MS,
+      onChange: () => {
+        const { state, data } = this.#loader;
+        if (state === 'current' && data !== null) show(data[member]);
+      },
+    });
     this.#sale = new PageSale(model, () => this.#forget());
   }
 
@@ -39,43 +46,22 @@ export class CheckoutFrame {
 
   /** @param {import('../frame/page_sale.js').Address} address */
   open(address) {
-    this.#isOpen = true;
     this.#sale.open(address);
-    this.refresh();
+    if (this.#source.member !== undefined) this.#loader.start(address.saleId);
     this.body.hidden = address.saleId === null && this.#source.member !== undefined;
     if (this.body.hidden) setText(this.#note, texts.checkout.noSale);
   }
 
   close() {
-    this.#isOpen = false;
-    this.refresh();
     this.#forget();
   }
 
   /** Reads the answer now. */
   refresh() {
-    this.#poll?.stop();
-    const { id } = this.#sale;
-    const { member, query = '', lists, show } = this.#source;
-    if (!this.#isOpen || id === null || member === undefined) return;
-    this.#poll = new Poll(`${salePath(id)}/${member}${query}`, {
-      lists,
-      isAnswer: (answer) => typeof answer[member] === 'object',
-      pauseMs: INVOICES_POLL_MS,
-      show: (answer) => {
-        const trouble = answer === null ? texts.errors.unreachable : texts.errors.forbidden;
-        setText(this.#note, answer ? '' : trouble);
-        const text = JSON.stringify(answer);
-        if (!answer || text === this.#answer) return;
-        this.#answer = text;
-        show(answer[member]);
-      },
-    });
-    this.#poll.start();
+    this.#loader.refresh();
   }
 
   #forget() {
-    this.#answer = '';
     setText(this.#note, '');
     clearPapers();
     this.#source.show(null);

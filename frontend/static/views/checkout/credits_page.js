@@ -1,6 +1,6 @@
 // The buyers to whom the house owes money, and the refunds and disputes of cards, in all sales.
 
-import { Poll } from '../../connection/poll.js';
+import { answerAt, Loader } from '../../connection/loader.js';
 import { INVOICES_POLL_MS } from '../../limits.js';
 import { element, setText, timeElement } from '../../parts/element.js';
 import { dataText, Table } from '../../parts/table.js';
@@ -17,20 +17,16 @@ const OF_BUYER = [{ name: texts.checkout.buyer, isHeader: true }, { name: texts.
 export class CreditsPage {
   #cardStatus;
   #found;
-  #note = element('p', { className: 'note', role: 'status', textContent: texts.shell.loading });
+  #note = element('p', { className: 'note', role: 'status' });
   #credits = new Table(texts.paying.credits,
     [...OF_BUYER, { name: texts.invoice.amount, isNumber: true }]);
   #cases = new Table(texts.paying.cases,
     [...OF_BUYER, { name: texts.operators.time }, { name: texts.operators.state }]);
   #casePanel = element('section', { className: 'panel', hidden: true },
     element('h3', { textContent: texts.paying.cases }), this.#cases.root);
-  /** @type {Poll<Api.CreditList>} */
-  #poll = new Poll('api/credits', {
-    lists: ['credits', 'card_cases'],
-    isAnswer: ({ credits }) => Array.isArray(credits),
-    pauseMs: INVOICES_POLL_MS,
-    show: (answer) => this.#show(answer),
-  });
+  /** @type {Loader<Api.CreditList>} */
+  #loader = new Loader(answerAt('api/credits', 'credits', ['credits', 'card_cases']),
+    { pauseMs: INVOICES_POLL_MS, onData: (answer) => this.#show(answer) });
 
   /** @param {Model} model */
   constructor(model) {
@@ -44,24 +40,13 @@ export class CreditsPage {
   }
 
   open() {
-    this.#poll.start();
+    this.#loader.start();
     this.#cardStatus.open();
     this.#found.open();
   }
 
-  close() {
-    this.#poll.stop();
-    this.#cardStatus.close();
-    this.#found.close();
-  }
-
-  /** @param {Api.CreditList | null | undefined} answer see Poll */
-  #show(answer) {
-    if (!answer) {
-      setText(this.#note, answer === null ? texts.errors.unreachable : texts.errors.forbidden);
-      return;
-    }
-    const { credits, card_cases: cases } = answer;
+  /** @param {Api.CreditList} answer */
+  #show({ credits, card_cases: cases }) {
     setText(this.#note, credits.length === 0 ? texts.paying.noCredits : texts.paying.creditsHint);
     this.#credits.root.hidden = credits.length === 0;
     this.#credits.show(credits.map((one) => this.#credits.row(`${one.sale_id} ${one.bidder}`,

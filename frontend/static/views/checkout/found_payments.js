@@ -1,7 +1,7 @@
 // The payments and refunds that Gavel has found at Stripe after a restore. It is hidden while there
 // are none.
 
-import { Poll } from '../../connection/poll.js';
+import { answerAt, Loader } from '../../connection/loader.js';
 import { INVOICES_POLL_MS } from '../../limits.js';
 import { button } from '../../parts/controls.js';
 import { element, setText, timeElement } from '../../parts/element.js';
@@ -11,6 +11,8 @@ import { texts } from '../../texts/staff_texts.js';
 import { partyHash } from '../frame/page_sale.js';
 import { moneyOf } from '../settlement/bill_tables.js';
 import { askToAssignPayment, purchaseWords } from './assign_dialog.js';
+
+/** @typedef {Pick<Api.FoundAtStripe, 'found' | 'payments' | 'refunds'>} Found */
 
 export class FoundPayments {
   #model;
@@ -23,11 +25,10 @@ export class FoundPayments {
   #more = element('p', { className: 'note' });
   root = element('div', { className: 'found-payments', hidden: true },
     this.#table.root, this.#more);
-  /** @type {Poll<Api.FoundAtStripe>} */
-  #poll = new Poll('api/cards/found', {
-    isAnswer: ({ found }) => Array.isArray(found),
-    pauseMs: INVOICES_POLL_MS,
-    show: (answer) => answer && this.#show(answer),
+  /** @type {Loader<Found>} */
+  #loader = new Loader(answerAt('api/cards/found', 'found'), {
+    ifAbsent: { found: [], payments: 0, refunds: 0 }, pauseMs: INVOICES_POLL_MS,
+    onData: (answer) => this.#show(answer),
   });
 
   /** @param {Model} model */
@@ -44,14 +45,14 @@ export class FoundPayments {
   }
 
   open() {
-    this.#poll.start();
+    this.#loader.start();
   }
 
-  close() {
-    this.#poll.stop();
+  refresh() {
+    this.#loader.refresh();
   }
 
-  /** @param {Api.FoundAtStripe} answer */
+  /** @param {Found} answer */
   #show({ found, payments, refunds }) {
     const count = payments + refunds - found.length;
     setText(this.#more, count === 0 ? '' : texts.found.more({ count }));

@@ -72,12 +72,10 @@ export class ReportPage {
   /** @param {import('../frame/page_sale.js').Address} address */
   open(address) {
     this.#frame.open(address);
-    this.#payments.open();
   }
 
   close() {
     this.#frame.close();
-    this.#payments.close();
   }
 
   draw() {
@@ -94,8 +92,7 @@ export class ReportPage {
     const { identity, sales, house } = this.#model;
     this.#givers.hidden = !identity.isAtDesk
       || !(report?.donation || isForCharity(sales.find(report?.sale_id ?? null), house));
-    this.#top.replaceChildren(...(report === null ? [element('p', {}, texts.shell.loading)]
-      : [resultOf(report), balanceOf(report)]));
+    this.#top.replaceChildren(...(report === null ? [] : [resultOf(report), balanceOf(report)]));
     this.#payments.show(report);
     this.#tables.replaceChildren(...(report === null ? [] : tablesOf(report, sectionsOf(report))));
     this.#debts.replaceChildren(...(report === null ? [] : tablesOf(report, debtsOf(report))));

@@ -1,14 +1,13 @@
 // The report's payments: their sums by method and clerk, the list of them, and its CSV file.
 
 import { readList } from '../../connection/lists.js';
-import { Refresh } from '../../connection/refresh.js';
+import { Loader } from '../../connection/loader.js';
 import { read } from '../../connection/requests.js';
 import { salePath } from '../../connection/writes.js';
 import { formatFullTime } from '../../format/locale.js';
 import { LIST_PAGE, PAYMENTS_SHOWN, REQUEST_TIMEOUT_MS, SHORT_ENTRIES_PAGE } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { element, setText, timeElement } from '../../parts/element.js';
-import { showError, showStatus, statusLine } from '../../parts/form_status.js';
 import { dataText, Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
 import { METHODS, moneyOf, partyWords } from '../settlement/bill_tables.js';
@@ -46,25 +45,16 @@ export class ReportPayments {
   #all = button(texts.report.showAll, () => this.#choose(null), 'link-button');
   #more = button(texts.report.more, () => {
     this.#wanted += PAYMENTS_SHOWN;
-    this.#refresh.now();
+    this.#loader.refresh();
   });
-  #status = statusLine();
   #entries = element('div', {},
-    element('div', { className: 'panel-head' }, this.#heading, this.#all), this.#status,
+    element('div', { className: 'panel-head' }, this.#heading, this.#all),
     this.#list.root, this.#more);
-  /** @type {Refresh} */
-  #refresh = new Refresh(() => this.#read(), (error) => showError(this.#status, error));
+  /** @type {Loader<Api.PaymentList>} */
+  #loader = new Loader((saleId) => this.#read(saleId), { onData: (list) => this.#showList(list) });
 
   root = element('section', { className: 'report-payments', hidden: true },
     element('h3', { textContent: texts.report.byClerk }), this.#sums.root, this.#entries);
-
-  open() {
-    this.#refresh.open();
-  }
-
-  close() {
-    this.#refresh.close();
-  }
 
   /** @param {Api.Report | null} report null when the sale changes */
   show(report) {
@@ -76,6 +66,7 @@ export class ReportPayments {
     this.#entries.hidden = report?.clerks === undefined;
     if (report === null) {
       this.#reset(null);
+      this.#loader.stop();
       return;
     }
     const money = (/** @type {Sums} */ sums) => (
@@ -85,7 +76,8 @@ export class ReportPayments {
       ...(report.clerks ?? []).filter((one) => isOfWay(one, way)).map((one) => (
         this.#sums.row(queryOf(one), [this.#choiceOf(one), ...money(one)]))),
     ]));
-    if (hasChanged) this.#refresh.now();
+    if (hasChanged) this.#loader.refresh();
+    this.#loader.follow(report.clerks?.length ? report.sale_id : null);
   }
 
   /** @param {Group} group */
@@ -109,29 +101,30 @@ export class ReportPayments {
   #choose(group) {
     this.#reset(group);
     this.#heading.focus();
-    this.#refresh.now();
+    this.#loader.refresh();
   }
 
-  async #read() {
-    const [report, chosen] = [this.#report, this.#chosen];
-    if (!report?.clerks?.length) return;
-    const path = `${salePath(report.sale_id)}/payments?${chosen ? `${queryOf(chosen)}&` : ''}`;
+  /** @param {string} saleId */
+  async #read(saleId) {
+    const path = `${salePath(saleId)}/payments?${this.#chosen ? `${queryOf(this.#chosen)}&` : ''}`;
     /** @type {Api.ListedPayment[]} */
     const payments = [];
-    let after = '';
-    do {
+    for (let after = ''; ;) {
       const limit = Math.min(this.#wanted - payments.length, LIST_PAGE);
       /** @type {Api.PaymentList} */
       const page = await read(`${path}limit=${limit}${after}`);
       payments.push(...page.payments);
-      after = page.next ? `&after=${encodeURIComponent(page.next)}` : '';
-    } while (after !== '' && payments.length < this.#wanted);
-    if (report.sale_id !== this.#report?.sale_id || chosen !== this.#chosen) return;
-    showStatus(this.#status, '', 'none');
-    this.#more.hidden = after === '';
+      if (!page.next || payments.length >= this.#wanted) return { ...page, payments };
+      after = `&after=${encodeURIComponent(page.next)}`;
+    }
+  }
+
+  /** @param {Api.PaymentList} list */
+  #showList({ payments, next, currency }) {
+    this.#more.hidden = !next;
     this.#list.show(payments.map((one, i) => this.#list.row(i, [
       dataText(partyWords(one)), timeElement(one.time), kindWords(one), methodWords(one),
-      dataText(clerkWords(one)), moneyOf(one.amount, report.currency),
+      dataText(clerkWords(one)), moneyOf(one.amount, currency),
     ])));
   }
 }

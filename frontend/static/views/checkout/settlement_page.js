@@ -1,8 +1,8 @@
 // The checkout's list of lots by winner, for handing them over and offering them to the next
 // bidder. A lot of a sale is paid on its invoice. Only the others have a mark and a bill here.
 
+import { Loader } from '../../connection/loader.js';
 import { readSettlement } from '../../connection/reads.js';
-import { Refresh } from '../../connection/refresh.js';
 import { RequestError } from '../../connection/requests.js';
 import { markLots } from '../../connection/staff_requests.js';
 import { changeAuction } from '../../connection/writes.js';
@@ -56,8 +56,12 @@ export class SettlementPage {
   #panels = new KeyedList(this.#list);
   #paper = element('div', { className: 'paper' });
   #winners = [];
-  #readAt = 0;
-  #refresh = new Refresh(() => this.#read(), (error) => showError(this.#status, error));
+  #loader = new Loader(() => readSettlement(this.#saleId), {
+    onData: (winners) => this.#take(winners),
+    // Payments and marks in a sale are private, and have no events.
+    pauseMs: (winners) => (
+      winners?.some(({ lots }) => lots.some((lot) => lot.sale_id)) ? INVOICES_POLL_MS : null),
+  });
 
   constructor(model) {
     this.#model = model;
@@ -66,9 +70,8 @@ export class SettlementPage {
       this.#csv.href = `api/settlement?format=csv${id === null ? '' : `&sale_id=${id}`}`;
       this.#winners = [];
       this.#paper.replaceChildren();
+      this.#loader.stop();
       this.#show();
-      this.#headline.hidden = true;
-      this.#refresh.now();
     } });
     for (const { control } of [this.#search, this.#choice]) {
       control.addEventListener('input', () => this.#show());
@@ -86,20 +89,11 @@ export class SettlementPage {
 
   open(address) {
     this.#frame.open(address);
-    this.#refresh.open();
+    this.#loader.start();
   }
 
   close() {
-    this.#refresh.close();
     this.#frame.close();
-  }
-
-  // Payments and marks in a sale are private, and have no events.
-  tick() {
-    if (document.hidden || performance.now() < this.#readAt + INVOICES_POLL_MS) return;
-    this.#readAt = performance.now();
-    if (!this.#winners.some(({ lots }) => lots.some((lot) => lot.sale_id))) return;
-    this.#refresh.now();
   }
 
   // Reads the winners again after the end of an auction, a mark of another operator, or the answer
@@ -109,18 +103,15 @@ export class SettlementPage {
     // A correction can give a lot that had no bids a winner.
     const { store } = this.#model;
     const isCorrected = [...ids].some((id) => store.auction(id)?.corrections.length > 0);
-    if (ends || isCorrected || this.#winners.some(hasChanged)) this.#refresh.now();
+    if (ends || isCorrected || this.#winners.some(hasChanged)) this.#loader.invalidate();
   }
 
   get #saleId() { return this.#frame.sale?.id ?? null; }
 
   get #billed() { return this.#winners.flatMap(billsOf); }
 
-  async #read() {
+  #take(winners) {
     const id = this.#saleId;
-    const winners = await readSettlement(id);
-    if (id !== this.#saleId) return;
-    this.#readAt = performance.now();
     // Nobody owes anything for a rehearsal, so its lots are only in its own list.
     this.#winners = winners.map((winner) => (
       { ...winner, lots: winner.lots.filter((lot) => id !== null || !lot.rehearsal) }
@@ -135,7 +126,8 @@ export class SettlementPage {
     const debts = owed.length === 0 ? texts.settlement.nothingOwed
       : texts.settlement.owed({ sum: sumWords(owed), count: owing });
     setText(this.#headline, this.#debtWords(debts));
-    this.#headline.hidden = this.#model.sales.all.length > 0 && billed.length === 0;
+    this.#headline.hidden = this.#loader.data === null
+      || (this.#model.sales.all.length > 0 && billed.length === 0);
     this.#printAll.hidden = billed.length === 0;
     this.#remind.hidden = this.#saleId !== null;
     const fits = resembling(this.#search.value);
@@ -234,7 +226,7 @@ export class SettlementPage {
           }, onRetry);
         },
       });
-      await this.#refresh.now();
+      await this.#loader.refresh();
     }, 'link-button');
   }
 
@@ -248,7 +240,7 @@ export class SettlementPage {
       if (!(error instanceof RequestError)) throw error;
       showError(this.#status, error);
     }
-    await this.#refresh.now();
+    await this.#loader.refresh();
   }
 
   // Each winner has a page.

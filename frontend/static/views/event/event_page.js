@@ -73,7 +73,6 @@ export class EventPage {
   }
 
   close() {
-    this.#whole.follow(null);
     this.#ticket.draw(null);
     this.#cards.draw([]);
   }

@@ -27,11 +27,8 @@ const OFFERS_NAMED = 3;
 /** @type {Api.Work['kind'][]} */
 const SETTLED_AT_THE_END = ['unpaid', 'uncollected', 'unpaid_consignor', 'delivery_unchosen'];
 
-/** @type {Record<import('../../connection/open_work.js').OpenWorkWatch['state'], string>} */
-const NOTES = {
-  loading: texts.shell.loading, current: '', incomplete: texts.work.incomplete,
-  unreachable: texts.errors.unreachable,
-};
+/** @type {Partial<Record<import('../../connection/loader.js').LoadState, string>>} */
+const NOTES = { loading: texts.shell.loading, failed: texts.errors.unreachable };
 
 /**
  * Until a sale has closed, it is normal that bills are open and lots are not collected.
@@ -86,9 +83,9 @@ export class OpenWorkList {
 
   /**
    * @param {Api.Sale} sale
-   * @param {{entries: Api.Work[], state?: keyof typeof NOTES}} work
+   * @param {{entries: Api.Work[], state?: keyof typeof NOTES, isIncomplete?: boolean}} work
    */
-  draw(sale, { entries, state = 'current' }) {
+  draw(sale, { entries, state = 'current', isIncomplete = false }) {
     const rows = entries
       .flatMap((work) => this.#rowsOf(work, sale)
         .map((row) => ({
@@ -96,7 +93,8 @@ export class OpenWorkList {
         })))
       .sort((a, b) => Number(a.isNormal) - Number(b.isNormal));
     const isDone = rows.length === 0 && state === 'current' && !this.#options.isOfGuest;
-    setText(this.#note, isDone ? texts.work.none : NOTES[state]);
+    const note = isDone ? texts.work.none : NOTES[state] ?? '';
+    setText(this.#note, isIncomplete ? texts.work.incomplete : note);
     this.#list.hidden = rows.length === 0;
     this.#rows.show(rows.map((row) => keyed(row.key, this.#itemOf(row))));
   }

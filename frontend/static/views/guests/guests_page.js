@@ -1,7 +1,7 @@
 // The guest list of a sale. The server searches it, so that the page holds only what it shows.
 
 import { readGuestPage, readGuests } from '../../connection/guests.js';
-import { RequestError } from '../../connection/requests.js';
+import { Loader } from '../../connection/loader.js';
 import { formatWhole } from '../../format/locale.js';
 import { GUEST_HINT_DELAY_MS, GUESTS_SHOWN, PEOPLE_UPDATE_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
@@ -23,6 +23,7 @@ import { GuestTable } from './guest_table.js';
 import { checkInRow } from './row_check_in.js';
 
 /** @typedef {import('../../connection/guests.js').Guest} Guest */
+/** @typedef {Awaited<ReturnType<typeof readGuestPage>>} GuestPage */
 
 export class GuestsPage {
   #model;
@@ -52,10 +53,11 @@ export class GuestsPage {
     button(texts.guests.remove, () => this.#do(askToRemove)),
     button(texts.guests.chooseNone, () => this.#choose([]), 'button button-quiet'));
   #more = new Menu(texts.guests.more, [this.#import, this.#blank, this.#sheet]);
-  /** @type {Awaited<ReturnType<typeof readGuestPage>> | null} */
+  /** @type {GuestPage | null} */
   #page = null;
-  #reads = 0;
-  #readAt = 0;
+  /** @type {Loader<GuestPage>} */
+  #loader = new Loader((saleId) => this.#read(saleId),
+    { pauseMs: PEOPLE_UPDATE_MS, onData: (page) => this.#show(page) });
   #timer = 0;
 
   actions = element('div', { className: 'page-actions' }, this.#more.root, this.#door,
@@ -68,7 +70,7 @@ export class GuestsPage {
     this.#links = new SlipLinks(model, true);
     this.#waiting = new WaitingGuests(model, 'guests', async () => {
       this.#model.openWork?.refresh();
-      await Promise.all([this.#waiting.refresh(0), this.#read()]);
+      await Promise.all([this.#waiting.refresh(0), this.#loader.refresh()]);
     });
     this.#approvals.append(this.#waiting.root);
     this.#table = new GuestTable(model.identity, {
@@ -79,7 +81,7 @@ export class GuestsPage {
     this.#status = new FormStatus(messages);
     this.#search.control.addEventListener('input', () => {
       clearTimeout(this.#timer);
-      this.#timer = window.setTimeout(() => this.#read(), GUEST_HINT_DELAY_MS);
+      this.#timer = window.setTimeout(() => this.#loader.refresh(), GUEST_HINT_DELAY_MS);
     });
     this.root = element('div', { className: 'view sheet print-view guests-page' },
       this.#search.root, this.#approvals,
@@ -90,13 +92,7 @@ export class GuestsPage {
   /** @param {import('../frame/page_sale.js').Address} address */
   open(address) {
     this.#sale.open(address);
-    this.#read();
-  }
-
-  close() { clearTimeout(this.#timer); }
-
-  tick() {
-    if (!document.hidden && performance.now() - this.#readAt > PEOPLE_UPDATE_MS) this.#read();
+    this.#loader.start(this.#sale.id);
   }
 
   draw() {
@@ -114,6 +110,7 @@ export class GuestsPage {
     this.#sheet.href = saleHash(this.#sale.id, 'guest_sheet');
     this.#door.href = saleHash(this.#sale.id, 'door');
     this.#page = null;
+    setText(this.#counts, '');
     this.#cards = [];
     this.#slips.clear();
     this.#search.control.value = '';
@@ -126,28 +123,24 @@ export class GuestsPage {
     return q === '' ? {} : /** @type {Record<string, string>} */ ({ q });
   }
 
-  /** If a search finds nobody on the guest list, it is repeated among all accounts of the house. */
-  async #read() {
-    const { id } = this.#sale;
-    if (id === null) return;
-    const read = ++this.#reads;
-    this.#readAt = performance.now();
+  /**
+   * If a search finds nobody on the guest list, it is repeated among all accounts of the house.
+   * @param {string} saleId
+   */
+  async #read(saleId) {
     this.#waiting.follow(this.#sale.sale);
     this.#waiting.refresh(PEOPLE_UPDATE_MS);
-    try {
-      const query = { ...this.#query, limit: GUESTS_SHOWN };
-      let page = await readGuestPage(id, query);
-      if (page.guests.length === 0 && /\D/.test(this.#search.value.trim())) {
-        page = await readGuestPage(id, { ...query, all: 1 });
-      }
-      if (read !== this.#reads) return;
-      this.#page = { ...page, guests: inOrder(page.guests) };
-      setText(this.#counts, countWords(page));
-      this.draw();
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      setText(this.#counts, error.message);
-    }
+    const query = { ...this.#query, limit: GUESTS_SHOWN };
+    const page = await readGuestPage(saleId, query);
+    const mayBeElsewhere = page.guests.length === 0 && /\D/.test(this.#search.value.trim());
+    return mayBeElsewhere ? readGuestPage(saleId, { ...query, all: 1 }) : page;
+  }
+
+  /** @param {GuestPage} page */
+  #show(page) {
+    this.#page = { ...page, guests: inOrder(page.guests) };
+    setText(this.#counts, countWords(page));
+    this.draw();
   }
 
   #drawChoice() {
@@ -244,7 +237,8 @@ export class GuestsPage {
 
   #refresh() {
     this.#model.openWork?.refresh();
-    return Promise.all([this.#model.sales.refresh(), this.#waiting.refresh(0), this.#read()]);
+    return Promise.all(
+      [this.#model.sales.refresh(), this.#waiting.refresh(0), this.#loader.refresh()]);
   }
 }
 
@@ -257,7 +251,7 @@ function inOrder(guests) {
     || (a.name ?? '').localeCompare(b.name ?? '') || a.number - b.number);
 }
 
-/** @param {Awaited<ReturnType<typeof readGuestPage>>} page */
+/** @param {GuestPage} page */
 function countWords({ counts, guests, next }) {
   if (guests.length === 0) return counts?.guests ? texts.desk.noGuest : texts.guests.none;
   const { guests: count = 0, checked_in: here = 0, expected, arrived = 0 } = counts ?? {};

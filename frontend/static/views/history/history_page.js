@@ -2,7 +2,7 @@
 // filter.
 
 import { historyEnd, readHistoryBefore } from '../../connection/history_pages.js';
-import { Refresh } from '../../connection/refresh.js';
+import { Loader } from '../../connection/loader.js';
 import { shortened } from '../../format/text.js';
 import { HISTORY_ROWS, TEXT_SHOWN } from '../../limits.js';
 import { AuctionPicker } from '../../parts/auction_picker.js';
@@ -36,9 +36,8 @@ export class HistoryPage {
   #page = null; // from readHistoryBefore()
   #live = []; // { id, event } since the page was read, newest first
   #overflowed = false; // true if #live was too long and older events were dropped
-  #round = 0;
   #unlisten = null;
-  #refresh = new Refresh(() => this.#read(), (error) => setText(this.#status, error.message));
+  #loader = new Loader(() => this.#read(), { onData: (page) => this.#take(page) });
   #changed = false;
   #drawnAt = -Infinity;
 
@@ -80,14 +79,13 @@ export class HistoryPage {
     });
     this.#page = null;
     this.#table.show([]);
-    this.#refresh.open();
+    setText(this.#status, '');
+    this.#loader.start();
   }
 
   close() {
     this.#unlisten?.();
     this.#unlisten = null;
-    this.#refresh.close();
-    this.#round += 1;
   }
 
   draw({ people }) {
@@ -143,20 +141,20 @@ export class HistoryPage {
   }
 
   async #read() {
-    if (this.#isComplete) return;
-    this.#round += 1;
-    const round = this.#round;
+    if (this.#isComplete) return this.#page;
     const { auction, before } = this.#filter;
     // New events are in the requested page or follow it.
     this.#live = [];
     this.#overflowed = false;
-    setText(this.#status, texts.shell.loading);
     const end = before ?? await historyEnd();
     const page = await readHistoryBefore(end, HISTORY_ROWS, {
       auctionId: auction === '' ? null : auction, passes: passing(this.#filter),
     });
-    if (round !== this.#round) return; // the view was closed
-    this.#page = { ...page, end };
+    return { ...page, end };
+  }
+
+  #take(page) {
+    this.#page = page;
     this.#changed = true;
     this.#requestDraw();
   }

@@ -1,8 +1,7 @@
 // The audit log: sign-ins, refusals and what operators did. The address contains the filter.
 
+import { Loader } from '../../connection/loader.js';
 import { readAudit } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
-import { onceReconnected } from '../../connection/stream.js';
 import { formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { AUDIT_ROWS, AUDIT_ROWS_SEARCHED, TEXT_SHOWN } from '../../limits.js';
@@ -103,6 +102,7 @@ export class AuditPage {
   #next = null;
   #round = 0;
   #changed = false;
+  #loader = new Loader(() => this.#read(), { readsOnce: true, onData: (page) => this.#add(page) });
 
   constructor({ identity }, requestDraw) {
     this.#requestDraw = requestDraw;
@@ -114,7 +114,7 @@ export class AuditPage {
       event.preventDefault();
       this.#filter();
     });
-    this.#older.addEventListener('click', () => this.#read());
+    this.#older.addEventListener('click', () => this.#loader.follow());
     this.root = element('div', { className: 'view sheet' }, filters, this.#status,
       this.#table.root, element('div', { className: 'table-end' }, this.#older));
   }
@@ -126,11 +126,9 @@ export class AuditPage {
     this.#rows = [];
     this.#next = null;
     this.#round += 1;
-    this.#read();
-  }
-
-  close() {
-    this.#round += 1;
+    this.#changed = true;
+    setText(this.#status, '');
+    this.#loader.start();
   }
 
   draw({ people }) {
@@ -148,27 +146,19 @@ export class AuditPage {
   }
 
   async #read() {
-    const round = this.#round;
-    setText(this.#status, texts.shell.loading);
-    try {
-      const refusals = this.#kind.value === 'refused';
-      const { rows, next } = await readAudit({
-        account: this.#account.value, after: this.#next,
-        limit: refusals ? AUDIT_ROWS_SEARCHED : AUDIT_ROWS,
-      });
-      if (round !== this.#round) return;
-      this.#rows.push(...rows.filter(({ status }) => !refusals || status >= REFUSED_FROM));
-      this.#next = next;
-      setText(this.#status, this.#rows.length === 0
-        ? texts.operators.nothing : texts.operators.newestFirst);
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      if (round !== this.#round) return;
-      setText(this.#status, error.message);
-      if (error.isTemporary) {
-        onceReconnected(() => { if (round === this.#round) this.#read(); });
-      }
-    }
+    const refusals = this.#kind.value === 'refused';
+    const { rows, next } = await readAudit({
+      account: this.#account.value, after: this.#next,
+      limit: refusals ? AUDIT_ROWS_SEARCHED : AUDIT_ROWS,
+    });
+    return { rows: rows.filter(({ status }) => !refusals || status >= REFUSED_FROM), next };
+  }
+
+  #add({ rows, next }) {
+    this.#rows.push(...rows);
+    this.#next = next;
+    setText(this.#status, this.#rows.length === 0
+      ? texts.operators.nothing : texts.operators.newestFirst);
     this.#changed = true;
     this.#requestDraw();
   }

@@ -1,13 +1,13 @@
 // The form in which operators describe the auction house.
 
+import { Loader } from '../../connection/loader.js';
 import { readHouse } from '../../connection/reads.js';
-import { Refresh } from '../../connection/refresh.js';
 import { write } from '../../connection/writes.js';
 import { bytesOf } from '../../format/text.js';
 import { HOUSE_NAME_BYTES, HOUSE_TEXT_BYTES, PRIVACY_NOTICE_BYTES } from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
-import { FormStatus, showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { readableAccent, USUAL_ACCENT } from '../../state/house.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PictureField } from '../selling/picture_field.js';
@@ -40,8 +40,7 @@ export class HouseForm {
   #form;
   #status;
   #unsaved;
-  #loading = statusLine();
-  #refresh = new Refresh(() => this.#read(), (error) => showError(this.#loading, error));
+  #loader = new Loader(readHouse, { readsOnce: true, onData: (house) => this.#fill(house) });
 
   constructor({ identity, house }) {
     this.#house = house;
@@ -61,27 +60,18 @@ export class HouseForm {
       if (this.#check()) this.#save();
     });
     this.#unsaved = new UnsavedChanges(form, () => this.open());
-    this.root = element('div', { className: 'view sheet' }, this.#loading,
-      this.#unsaved.root, form);
+    this.root = element('div', { className: 'view sheet' }, this.#unsaved.root, form);
   }
 
   // Saving replaces the whole profile, so the form waits for the server's current one.
   open() {
     if (this.#unsaved.resume()) return;
     this.#form.hidden = true;
-    this.#loading.hidden = false;
-    showStatus(this.#loading, texts.shell.loading, 'waiting');
-    this.#refresh.open();
+    this.#loader.start();
   }
 
-  close() {
-    this.#refresh.close();
-  }
-
-  async #read() {
-    this.#house.update(await readHouse());
-    this.#refresh.close();
-    this.#loading.hidden = true;
+  #fill(house) {
+    this.#house.update(house);
     this.#form.hidden = false;
     const { profile } = this.#house;
     this.#name.control.value = profile.name;

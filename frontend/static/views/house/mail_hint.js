@@ -27,14 +27,10 @@ export class MailHint {
   /** @returns {string | null} a sentence without its full stop */
   get trouble() { return this.root.hidden ? null : troubleOf(this.#watch); }
 
-  /** @param {boolean} isWanted true while an operator has the page open */
+  /** @param {boolean} isWanted true for an operator */
   follow(isWanted) {
-    if (isWanted) {
-      this.#watch.start();
-      return;
-    }
-    this.#watch.stop();
-    this.root.hidden = true;
+    this.#watch.follow(isWanted);
+    if (!isWanted) this.root.hidden = true;
   }
 }
 

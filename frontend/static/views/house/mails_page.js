@@ -70,11 +70,7 @@ export class MailsPage {
   }
 
   open() {
-    this.#watch.start();
-  }
-
-  close() {
-    this.#watch.stop();
+    this.#watch.follow();
   }
 
   draw() {

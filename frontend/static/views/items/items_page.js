@@ -57,15 +57,10 @@ export class ItemsPage {
     this.#areTicketsFirst = query.get('first') === 'tickets';
     this.#cards.clear();
     this.#list.replaceChildren();
-    this.#items.follow(null);
-    this.#items.follow(id);
+    this.#items.start(id);
     this.#model.sales.choose(id);
     this.#readSale();
     this.#held.open();
-  }
-
-  close() {
-    this.#items.follow(null);
   }
 
   /** Polls, since no event announces the opening of a sale without open lots. */
@@ -117,9 +112,9 @@ export class ItemsPage {
 
   /** @param {Api.Sale | undefined} sale */
   #noteOn(sale) {
-    const { state, all } = this.#items;
-    if (state === 'unreachable') return texts.errors.unreachable;
-    if (state === 'loading' || !this.#model.sales.loaded) return texts.shell.loading;
+    const { data, all } = this.#items;
+    if (data === null) return '';
+    if (!this.#model.sales.loaded) return texts.shell.loading;
     if (sale === undefined) return texts.sales.missing;
     if (all.length === 0) return texts.items.none;
     if (!all.some((item) => isAvailable(sale, item))) return texts.items.notOpen;

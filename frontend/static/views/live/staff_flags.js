@@ -1,9 +1,9 @@
 // The reserve, a new online bid and a bid after the hammer, for the clerk and the auctioneer.
 
-import { Poll } from '../../connection/poll.js';
+import { answerAt, Loader } from '../../connection/loader.js';
 import { auctionPath } from '../../connection/writes.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
-import { LIVE_NEW_BID_MS } from '../../limits.js';
+import { LIVE_NEW_BID_MS, POLL_MS } from '../../limits.js';
 import { element, setData, setText } from '../../parts/element.js';
 import { displayName } from '../../state/account_names.js';
 import { isAfterHammer } from '../../state/live.js';
@@ -15,8 +15,12 @@ export class StaffFlags {
   /** @type {LiveLot | null} */
   #lot = null;
   #bidAt = -Infinity;
-  /** @type {Poll<Api.LateBid> | null} */
-  #poll = null;
+  /** @type {Loader<Api.LateBid>} */
+  #loader = new Loader(
+    answerAt((id) => `${auctionPath(id)}/live`, (answer) => answer.late_bid !== undefined), {
+      isQuiet: true, pauseMs: POLL_MS,
+      onData: (answer) => { this.#late = answer.late_bid ?? this.#late; },
+    });
   /** @type {Api.LateBid['late_bid']} */
   #late = null;
   root = element('div', { className: 'live-flags' }, this.#reserve, this.#news);
@@ -53,12 +57,6 @@ export class StaffFlags {
     this.#bidAt = isNewBid && lot.live.source !== 'room' ? performance.now() : -Infinity;
     this.#lot = lot;
     this.#late = null;
-    this.#poll?.stop();
-    this.#poll = lot === null || !isAfterHammer(lot) ? null
-      : new Poll(`${auctionPath(lot.id)}/live`, {
-        isAnswer: (answer) => answer.late_bid !== undefined,
-        show: (answer) => { this.#late = answer?.late_bid ?? this.#late; },
-      });
-    this.#poll?.start();
+    this.#loader.start(lot !== null && isAfterHammer(lot) ? lot.id : null);
   }
 }

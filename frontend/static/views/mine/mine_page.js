@@ -72,7 +72,6 @@ export class MinePage {
 
   close() {
     this.#purchases.close();
-    this.#bids.close();
     this.#ticket.draw(null);
     for (const group of this.#groups.values()) group.draw([], { all: true });
   }
@@ -95,7 +94,7 @@ export class MinePage {
     }
     this.#drawOrders();
     this.#purchases.draw({ ids: changes.ids ?? new Set() });
-    const isEmpty = this.#purchases.isEmpty
+    const isEmpty = this.#purchases.isEmpty && !this.#bids.hasFailed
       && [...this.#groups.values()].every(({ root }) => root.hidden);
     const reason = identity.name === '' ? texts.list.noName : texts.list.noneOfMine;
     const words = store.loaded ? reason : texts.list.waiting;

@@ -1,6 +1,6 @@
 // Reminds the user of the unpaid bill of a sale that has closed.
 
-import { Poll } from '../../connection/poll.js';
+import { answerAt, Loader } from '../../connection/loader.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { INVOICES_POLL_MS } from '../../limits.js';
 import { element } from '../../parts/element.js';
@@ -15,16 +15,10 @@ export class BillReminder {
   #model;
   #root = element('div', { className: 'bill-reminder', hidden: true });
   #asked = '';
-  /** @type {Poll<{invoices: Invoice[]}>} */
-  #poll = new Poll('api/me/invoices', {
-    lists: ['invoices', 'statements'],
-    isAnswer: ({ invoices }) => Array.isArray(invoices),
-    show: (answer) => {
-      if (answer === null) return;
-      this.#poll.stop();
-      this.#show(answer?.invoices ?? []);
-    },
-    pauseMs: INVOICES_POLL_MS,
+  /** @type {Loader<{invoices: Invoice[]}>} */
+  #loader = new Loader(answerAt('api/me/invoices', 'invoices', ['invoices', 'statements']), {
+    isQuiet: true, outlivesView: true, readsOnce: true, ifAbsent: { invoices: [] },
+    pauseMs: INVOICES_POLL_MS, onData: ({ invoices }) => this.#show(invoices),
   });
 
   /** @param {Model} model */
@@ -48,8 +42,8 @@ export class BillReminder {
     const question = `${account?.number} ${closed}`;
     if (isWanted && question !== this.#asked) {
       this.#asked = question;
-      this.#poll.stop();
-      if (account !== null && closed > 0) this.#poll.start();
+      this.#loader.stop();
+      if (account !== null && closed > 0) this.#loader.start();
       else this.#root.replaceChildren();
     }
     this.#root.hidden = !isWanted || !this.#root.hasChildNodes();

@@ -1,7 +1,7 @@
 // The standing orders of an item, from all desks and phones. Unknown paddles come first.
 
 import { itemsPath } from '../../connection/items.js';
-import { Poll } from '../../connection/poll.js';
+import { answerAt, Loader } from '../../connection/loader.js';
 import { RequestError } from '../../connection/requests.js';
 import { enterOrder, voidOrder } from '../../connection/staff_requests.js';
 import { write } from '../../connection/writes.js';
@@ -31,10 +31,9 @@ export class OrderList {
   /** @type {Api.Sale | null} */
   #sale = null;
   #path = '';
-  /** @type {Poll<Api.Orders> | null} */
-  #poll = null;
-  /** @type {Api.Order[]} newest first */
-  #orders = [];
+  /** @type {Loader<Api.Orders>} */
+  #loader = new Loader(answerAt((path) => path, 'orders', ['orders']),
+    { pauseMs: ITEMS_POLL_MS, onData: () => this.#draw() });
   #drawn = '';
   root = element('div', { className: 'order-list' });
 
@@ -48,29 +47,14 @@ export class OrderList {
    * @param {Api.Item} [item]
    */
   follow(sale, item) {
-    const path = sale && item ? itemsPath(sale.id, item.id, 'orders') : '';
+    this.#path = sale && item ? itemsPath(sale.id, item.id, 'orders') : '';
     this.#sale = sale;
-    if (path !== this.#path) {
-      this.#path = path;
-      this.#orders = [];
-      this.refresh();
-    }
+    this.#loader.follow(this.#path || null);
     this.#draw();
   }
 
   refresh() {
-    this.#poll?.stop();
-    if (this.#path === '') return;
-    this.#poll = new Poll(this.#path, {
-      lists: ['orders'],
-      isAnswer: ({ orders }) => Array.isArray(orders),
-      pauseMs: ITEMS_POLL_MS,
-      show: (answer) => {
-        this.#orders = answer?.orders.reverse() ?? this.#orders;
-        this.#draw();
-      },
-    });
-    this.#poll.start();
+    this.#loader.refresh();
   }
 
   /** @param {Api.Order} order */
@@ -82,9 +66,10 @@ export class OrderList {
   #draw() {
     const sale = this.#sale;
     if (sale === null) return;
-    const kept = this.#orders.filter(({ bidder }) => bidder === null);
-    const counted = this.#orders.filter(({ bidder, held }) => bidder !== null && !held);
-    const unpaid = this.#orders.filter(({ held }) => held);
+    const newestFirst = [...this.#loader.data?.orders ?? []].reverse();
+    const kept = newestFirst.filter(({ bidder }) => bidder === null);
+    const counted = newestFirst.filter(({ bidder, held }) => bidder !== null && !held);
+    const unpaid = newestFirst.filter(({ held }) => held);
     const shown = counted.slice(0, ORDERS_SHOWN);
     const drawn = String([this.#path, [...kept, ...unpaid, ...shown].map((one) => (
       [one.id, one.held, this.#nameOf(one)]))]);

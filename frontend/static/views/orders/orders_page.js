@@ -124,11 +124,8 @@ export class OrdersPage {
     this.#list.follow(sale, item);
     this.#body.hidden = item === undefined;
     this.#choice.root.hidden = item === undefined;
-    setText(this.#empty, {
-      loading: sale ? texts.shell.loading : texts.orders.none,
-      current: item ? '' : texts.orders.none,
-      unreachable: texts.errors.unreachable,
-    }[this.#items.state]);
+    const isKnown = sale === null || this.#items.data !== null;
+    setText(this.#empty, isKnown && item === undefined ? texts.orders.none : '');
     if (sale === null || item === undefined) return;
     this.#itemId = item.id;
     this.#drawItem(sale, item);

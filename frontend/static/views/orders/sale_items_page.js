@@ -53,10 +53,6 @@ export class SaleItemsPage {
     this.#draw();
   }
 
-  close() {
-    this.#items.follow(null);
-  }
-
   draw() {
     this.#tickets.draw(this.#sales.find(this.#saleId), this.#items.all);
   }
@@ -64,7 +60,7 @@ export class SaleItemsPage {
   #draw() {
     const sale = this.#sales.find(this.#saleId);
     this.#table.root.hidden = this.#items.all.length === 0;
-    this.#empty.hidden = !this.#table.root.hidden || this.#items.state !== 'current';
+    this.#empty.hidden = !this.#table.root.hidden || this.#items.data === null;
     this.#table.show(sale ? this.#items.all.map((item) => this.#rowOf(sale, item)) : []);
     this.draw();
   }

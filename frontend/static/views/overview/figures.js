@@ -10,6 +10,9 @@ import { texts } from '../../texts/staff_texts.js';
 import { saleHash } from '../frame/page_sale.js';
 import { isAppeal } from '../items/item_progress.js';
 
+/** Stands for a figure whose data has not been read. */
+const UNKNOWN = '–';
+
 class Figure {
   #label = element('h3');
   #value = element('span', { className: 'figure-value' });
@@ -67,10 +70,6 @@ export class Figures {
     this.#items = new ItemWatch(requestDraw);
   }
 
-  close() {
-    this.#items.follow(null);
-  }
-
   /**
    * @param {Api.Sale} sale
    * @param {Lot[]} lots
@@ -88,6 +87,12 @@ export class Figures {
     this.#drawLots(sale, lots);
   }
 
+  /** @param {string} saleId */
+  #hasAllLots(saleId) {
+    const { store, backlog } = this.#model;
+    return store.loaded && (backlog?.has(saleId) ?? !store.truncated);
+  }
+
   /**
    * The same sum as on the projector.
    * @param {Api.Sale} sale
@@ -97,7 +102,8 @@ export class Figures {
     const { currency, item_count: all = 0, appeal_count: appeals = 0 } = sale;
     const sumOf = (/** @type {boolean} */ ofAppeals) => this.#items.all
       .filter((item) => isAppeal(item) === ofAppeals).reduce((sum, { total }) => sum + total, 0);
-    const parts = [amountOf(lots), sumOf(true), sumOf(false)];
+    const isKnown = this.#hasAllLots(sale.id) && (all === 0 || this.#items.data !== null);
+    const parts = isKnown ? [amountOf(lots), sumOf(true), sumOf(false)] : [0, 0, 0];
     const total = parts.reduce((sum, part) => sum + part);
     const ofPrices = sale.ticket_count === all - appeals ? texts.overview.ofTickets
       : texts.overview.ofPrices;
@@ -109,7 +115,7 @@ export class Figures {
       ? [texts.overview.raised, texts.overview.raisedSoFar]
       : [texts.overview.sold, texts.overview.soldSoFar];
     this.#total.draw(sale.state === 'CLOSED' ? atEnd : soFar,
-      formatMoneyBriefly(total, currency), words.join(' · '));
+      isKnown ? formatMoneyBriefly(total, currency) : UNKNOWN, words.join(' · '));
   }
 
   /**
@@ -146,7 +152,7 @@ export class Figures {
    */
   #drawGuests({ id, state }, counts) {
     if (counts === undefined) {
-      this.#guests.draw(texts.overview.guests, '–', '');
+      this.#guests.draw(texts.overview.guests, UNKNOWN, '');
       return;
     }
     // A sale with tickets counts people, as the door does.
@@ -168,6 +174,10 @@ export class Figures {
    * @param {Lot[]} lots
    */
   #drawLots({ id }, lots) {
+    if (!this.#hasAllLots(id)) {
+      this.#lots.draw(texts.overview.lotsWithBids, UNKNOWN, '');
+      return;
+    }
     const offered = lots.filter(({ cancelled }) => !cancelled);
     const { length } = offered.filter(hasBids);
     const all = texts.overview.ofAll({ count: formatWhole(offered.length) });

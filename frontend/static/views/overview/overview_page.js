@@ -1,7 +1,7 @@
 // The first page of a sale: the next steps before it opens, and afterwards its figures, its open
 // work and its newest bids.
 
-import { Poll } from '../../connection/poll.js';
+import { answerAt, Loader } from '../../connection/loader.js';
 import { SetupWatch } from '../../connection/setup.js';
 import { sendLiveAct } from '../../connection/staff_requests.js';
 import { salePath } from '../../connection/writes.js';
@@ -40,10 +40,9 @@ export class OverviewPage {
   #time = element('span');
   #unlisted = element('p', { className: 'note', textContent: texts.staff.unlisted });
   #workPanel;
-  /** @type {Poll<Api.Guests> | null} */
-  #guestPoll = null;
-  /** @type {Api.Guests['counts']} */
-  #guests;
+  /** @type {Loader<Pick<Api.Guests, 'counts'>>} */
+  #guests = new Loader(answerAt((id) => `${salePath(id)}/guests?limit=1`, 'guests'),
+    { ifAbsent: {}, pauseMs: GUEST_COUNTS_POLL_MS, onData: () => this.draw() });
   /** @type {URLSearchParams | null} a link can ask for an action, which waits for the first draw */
   #asked = null;
   #drawnSecond = 0;
@@ -54,7 +53,7 @@ export class OverviewPage {
    */
   constructor(model, requestDraw) {
     this.#model = model;
-    this.#sale = new PageSale(model, () => { this.#guests = undefined; });
+    this.#sale = new PageSale(model);
     const messages = element('div', { className: 'overview-status' }, statusLine());
     this.#status = new FormStatus(messages);
     this.#actions = new SaleActions(model, this.#status);
@@ -79,23 +78,7 @@ export class OverviewPage {
     this.#asked = address.query;
     this.#actions.open(address.saleId ?? '');
     if (this.#model.identity.isOperator) this.#setup.start();
-    this.#guestPoll?.stop();
-    this.#guestPoll = new Poll(`${salePath(address.saleId ?? '')}/guests?limit=1`, {
-      isAnswer: ({ guests }) => Array.isArray(guests),
-      pauseMs: GUEST_COUNTS_POLL_MS,
-      show: (answer) => {
-        this.#guests = answer?.counts ?? this.#guests;
-        this.draw();
-      },
-    });
-    this.#guestPoll.start();
-  }
-
-  close() {
-    this.#guestPoll?.stop();
-    this.#setup.stop();
-    this.#figures.close();
-    this.#services.close();
+    this.#guests.start(address.saleId);
   }
 
   tick() {
@@ -107,6 +90,7 @@ export class OverviewPage {
     const { identity, openWork } = this.#model;
     if (sale === null) return;
     const lots = lotsOf(this.#model, sale.id);
+    const counts = this.#guests.data?.counts;
     const isComing = sale.state === 'PREVIEW';
     setText(this.#name, saleNameOf(sale));
     setText(this.#state, stateWord(sale));
@@ -117,10 +101,10 @@ export class OverviewPage {
     this.#notices.root.hidden = !identity.isOperator;
     this.#notices.draw(this.#model);
     this.#actions.draw(sale, lots);
-    this.#figures.draw(sale, lots, this.#guests);
+    this.#figures.draw(sale, lots, counts);
     this.#steps.root.hidden = !isComing || !identity.isOperator;
     if (!this.#steps.root.hidden) {
-      this.#steps.drawOf(sale, this.#model, Boolean(this.#guests?.guests));
+      this.#steps.drawOf(sale, this.#model, Boolean(counts?.guests));
     }
     if (openWork !== undefined) this.#work.draw(sale, openWork);
     this.#workPanel.hidden = !this.#steps.root.hidden && !openWork?.entries.length;

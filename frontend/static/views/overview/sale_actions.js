@@ -203,7 +203,7 @@ export class SaleActions {
       list.draw(sale, { entries });
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
-      list.draw(sale, { entries: this.#model.openWork?.entries ?? [], state: 'unreachable' });
+      list.draw(sale, { entries: this.#model.openWork?.entries ?? [], state: 'failed' });
     }
     list.root.addEventListener('click', ({ target }) => {
       if (target instanceof HTMLAnchorElement) target.closest('dialog')?.close();

@@ -1,8 +1,8 @@
 // One line that tells an operator whether backups, mail and card payments work. It leaves out what
 // is not set up or not known. SetupNotices reports a failed backup.
 
+import { answerAt, Loader } from '../../connection/loader.js';
 import { MailWatch } from '../../connection/mail_watch.js';
-import { Poll } from '../../connection/poll.js';
 import { SETUP_NOTICES_POLL_MS } from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { keyed, KeyedList } from '../../parts/keyed_list.js';
@@ -12,9 +12,7 @@ import { agoWords } from '../sales/state_words.js';
 
 export class Services {
   #mails;
-  /** @type {Poll<Api.CardStatus>} */
-  #cardPoll;
-  /** @type {Api.CardStatus | null | undefined} */
+  /** @type {Loader<Api.CardStatus>} */
   #cards;
 
   root = element('ul', { className: 'services' });
@@ -23,19 +21,8 @@ export class Services {
   /** @param {() => void} onChange */
   constructor(onChange) {
     this.#mails = new MailWatch(onChange);
-    this.#cardPoll = new Poll('api/cards', {
-      isAnswer: ({ problems }) => Array.isArray(problems),
-      pauseMs: SETUP_NOTICES_POLL_MS,
-      show: (answer) => {
-        this.#cards = answer;
-        onChange();
-      },
-    });
-  }
-
-  close() {
-    this.#mails.stop();
-    this.#cardPoll.stop();
+    this.#cards = new Loader(answerAt('api/cards', 'problems'),
+      { isQuiet: true, pauseMs: SETUP_NOTICES_POLL_MS, onChange });
   }
 
   /**
@@ -43,8 +30,8 @@ export class Services {
    * @param {number} now
    */
   draw(setup, now) {
-    if (setup?.mail) this.#mails.start();
-    if (setup?.cards) this.#cardPoll.start();
+    if (setup?.mail) this.#mails.follow();
+    if (setup?.cards) this.#cards.follow();
     const items = setup === null ? []
       : [backupOf(setup, now), setup.mail && this.#mailItem(), setup.cards && this.#cardItem()];
     this.#list.show(items.flatMap((item, i) => (item ? [keyed(i, item)] : [])));
@@ -58,8 +45,8 @@ export class Services {
   }
 
   #cardItem() {
-    const cards = this.#cards;
-    if (!cards?.enabled) return null;
+    const { data: cards, state } = this.#cards;
+    if (state !== 'current' || !cards?.enabled) return null;
     if (cards.failing) return troubleItem(texts.overview.cardsFail, 'credits');
     return cards.test_mode ? troubleItem(texts.overview.cardsInTest, 'setup', 'cards')
       : element('li', {}, texts.overview.cardsWork);

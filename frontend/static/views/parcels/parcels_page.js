@@ -1,13 +1,13 @@
 // The winners of a sale with delivery: their choices, the postage, the addresses to print, and the
 // parcels that were sent.
 
-import { Poll } from '../../connection/poll.js';
+import { answerAt, Loader } from '../../connection/loader.js';
 import { readTagged, RequestError } from '../../connection/requests.js';
 import { paperPath, salePath } from '../../connection/writes.js';
 import { INVOICES_POLL_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
-import { FormStatus, showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { dataText, Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
 import { askToIssueAll } from '../bill/issuing.js';
@@ -27,12 +27,13 @@ const ORDER = ['needs_postage', 'to_send', 'unchosen', 'collect', 'done'];
 export class ParcelsPage {
   #model;
   #sale;
-  /** @type {Poll<Api.Invoices> | null} */
-  #poll = null;
+  /** @type {Loader<Api.Invoices>} */
+  #loader = new Loader(
+    answerAt((id) => `${salePath(id)}/invoices?lines=0`, 'invoices', ['invoices']),
+    { pauseMs: INVOICES_POLL_MS, onData: ({ invoices }) => this.#show(invoices.filter(isListed)) });
   /** @type {Buyer[] | null} null until they are read */
   #buyers = null;
   #isAsking = false;
-  #status = statusLine();
   #notInvoiced = element('p', { className: 'note', hidden: true });
   #issue = Object.assign(button(texts.checkout.issueAll, () => this.#issueAll()), { hidden: true });
   #invoicing = element('div', { className: 'parcels-invoicing' },
@@ -47,7 +48,7 @@ export class ParcelsPage {
 
   actions = button('', () => this.#print());
   root = element('div', { className: 'view sheet parcels' },
-    this.#status, this.#invoicing, this.#empty, this.#table.root);
+    this.#invoicing, this.#empty, this.#table.root);
 
   /** @param {Model} model */
   constructor(model) {
@@ -58,32 +59,15 @@ export class ParcelsPage {
   /** @param {{saleId: string | null}} address */
   open(address) {
     this.#sale.open(address);
-    this.#readAgain();
+    this.#loader.start(this.#sale.id);
   }
 
   close() {
-    this.#poll?.stop();
-    this.#poll = null;
     clearPapers();
   }
 
-  #readAgain() {
-    const { id } = this.#sale;
-    this.#poll?.stop();
-    if (id === null) return;
-    this.#poll = new Poll(`${salePath(id)}/invoices?lines=0`, {
-      lists: ['invoices'], isAnswer: ({ invoices }) => Array.isArray(invoices),
-      pauseMs: INVOICES_POLL_MS,
-      show: (answer) => {
-        showStatus(this.#status, answer ? '' : texts.errors.unreachable, 'refused');
-        if (answer) this.#show(answer.invoices.filter(isListed));
-      },
-    });
-    this.#poll.start();
-  }
-
   #afterDialog() {
-    if (this.#poll !== null) this.#readAgain();
+    this.#loader.refresh();
     this.#model.openWork?.refresh();
   }
 
@@ -194,7 +178,7 @@ export class ParcelsPage {
       this.#afterDialog();
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
-      showError(this.#status, error);
+      this.#issued.showError(error);
     } finally {
       this.#isAsking = false;
     }

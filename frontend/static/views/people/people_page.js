@@ -1,8 +1,8 @@
 // All accounts, for the desk. A click on a name opens a dialog that changes the account.
 
 import { readPeopleOf } from '../../connection/guests.js';
+import { Loader } from '../../connection/loader.js';
 import { readAccounts } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { PEOPLE_SHOWN, PEOPLE_UPDATE_MS, TEXT_SHOWN } from '../../limits.js';
@@ -36,22 +36,24 @@ export class PeoplePage {
   #waiting;
   #accounts = new Map(); // by number
   #people = []; // the accounts, with their paddles and limits in the chosen sale
-  #reads = 0; // the number of requests for the accounts
-  #shownRead = 0; // which of them the page shows
-  #timer = null;
+  #loader = new Loader(() => this.#read(),
+    { pauseMs: PEOPLE_UPDATE_MS, onData: (answers) => this.#show(...answers) });
   #limits = element('p', { className: 'note table-end data' });
 
   actions = button(texts.helpers.add, async () => {
     await addHelper();
-    await this.#read();
+    await this.#loader.refresh();
   }, 'button button-primary');
 
   constructor(model) {
     const { identity } = model;
     this.#identity = identity;
     this.#house = model.house;
-    this.#waiting = new WaitingGuests(model, 'people', () => this.#read());
-    this.#sale = new PageSale(model, () => this.#show([], []));
+    this.#waiting = new WaitingGuests(model, 'people', () => this.#loader.refresh());
+    this.#sale = new PageSale(model, () => {
+      this.#loader.stop();
+      this.#show([], []);
+    });
     this.#status.setAttribute('role', 'status');
     this.#search.control.addEventListener('input', () => this.#drawRows());
     this.root = element('div', { className: 'view sheet' }, this.#waiting.root,
@@ -61,12 +63,7 @@ export class PeoplePage {
 
   open(address) {
     this.#sale.open(address);
-    this.#read();
-    this.#timer = setInterval(() => { if (!document.hidden) this.#read(); }, PEOPLE_UPDATE_MS);
-  }
-
-  close() {
-    clearInterval(this.#timer);
+    this.#loader.start();
   }
 
   draw() {
@@ -75,20 +72,9 @@ export class PeoplePage {
     setText(this.#limits, sale === null ? '' : texts.staff.limitHint({ name: saleNameOf(sale) }));
   }
 
-  async #read() {
-    this.#reads += 1;
-    const read = this.#reads;
-    const { id } = this.#sale;
-    try {
-      const reading = readAccounts();
-      const [accounts, people] = await Promise.all([reading, readPeopleOf(id, reading)]);
-      if (read < this.#shownRead || id !== this.#sale.id) return; // a later answer was faster
-      this.#shownRead = read;
-      this.#show(accounts, people);
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      setText(this.#status, error.message);
-    }
+  #read() {
+    const reading = readAccounts();
+    return Promise.all([reading, readPeopleOf(this.#sale.id, reading)]);
   }
 
   #show(accounts, people) {
@@ -103,9 +89,10 @@ export class PeoplePage {
     const found = this.#people.filter(resembling(this.#search.control.value));
     const shown = found.slice(0, PEOPLE_SHOWN);
     const count = formatWhole(found.length);
-    setText(this.#status, found.length > shown.length
+    const words = found.length > shown.length
       ? texts.operators.accountsFirst({ count, shown: formatWhole(PEOPLE_SHOWN) })
-      : texts.operators.accounts({ count: found.length }));
+      : texts.operators.accounts({ count: found.length });
+    setText(this.#status, this.#people.length === 0 && this.#loader.data === null ? '' : words);
     this.#table.show(shown.map((account) => this.#row(account)));
   }
 
@@ -151,7 +138,7 @@ export class PeoplePage {
     });
     open.onclick = async () => {
       await changeAccount(this.#accounts.get(account.number), this.#identity, this.#people);
-      await this.#read();
+      await this.#loader.refresh();
     };
     return open;
   }

@@ -1,7 +1,7 @@
 // The guest list on paper and as a file, with one row for each person, and the caterer's totals.
 
 import { readAllParties } from '../../connection/door.js';
-import { RequestError } from '../../connection/requests.js';
+import { Loader } from '../../connection/loader.js';
 import { CSV_BEGIN, csvLine } from '../../format/csv.js';
 import { button } from '../../parts/button.js';
 import { element } from '../../parts/element.js';
@@ -21,6 +21,8 @@ export class GuestSheetPage {
   #totals = button(texts.door.downloadTotals, () => this.#download(answerRows, 'answers'));
   root = element('div', { className: 'view sheet print-view' }, statusLine(), this.#result.root);
   #status = new FormStatus(this.root);
+  /** @type {Loader<Api.Door>} */
+  #loader = new Loader(readAllParties, { readsOnce: true, onData: (door) => this.#show(door) });
 
   actions = element('div', { className: 'page-actions' },
     button(texts.history.downloadCsv, () => this.#download(peopleRows, 'guests')), this.#totals);
@@ -32,28 +34,26 @@ export class GuestSheetPage {
   }
 
   /** @param {import('../frame/page_sale.js').Address} address */
-  async open(address) {
+  open(address) {
     this.#sale.open(address);
     this.#result.clear();
     this.#status.show('');
-    const { sale } = this.#sale;
-    if (sale === null) return;
-    this.#totals.hidden = !sale.seat_question;
-    try {
-      const { parties, counts: { expected, arrived } } = await readAllParties(sale.id);
-      if (sale.id !== this.#sale.id) return;
-      this.#result.show(element('div',
-        { className: 'guest-sheet', tabIndex: 0, role: 'group', ariaLabel: texts.door.sheet },
-        houseLine(this.#model, sale), element('p', {}, texts.guests.people({ expected, arrived })),
-        sale.seat_question ? tableOf(answerRows(parties, sale)) : '',
-        tableOf(peopleRows(parties, sale))), null);
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      this.#status.show(error.message, 'refused');
-    }
+    this.#totals.hidden = !this.#sale.sale?.seat_question;
+    this.#loader.start(this.#sale.id);
   }
 
   close() { this.#result.clear(); }
+
+  /** @param {Api.Door} door */
+  #show({ parties, counts: { expected, arrived } }) {
+    const { sale } = this.#sale;
+    if (sale === null) return;
+    this.#result.show(element('div',
+      { className: 'guest-sheet', tabIndex: 0, role: 'group', ariaLabel: texts.door.sheet },
+      houseLine(this.#model, sale), element('p', {}, texts.guests.people({ expected, arrived })),
+      sale.seat_question ? tableOf(answerRows(parties, sale)) : '',
+      tableOf(peopleRows(parties, sale))), null);
+  }
 
   /**
    * @param {(parties: Api.DoorParty[], sale: Api.Sale) => Rows} rowsOf

@@ -1,9 +1,9 @@
 // The last part of "My lots", which is folded at first: the user's bids, newest first, with their
 // standing, their receipts and the auctions' proofs.
 
+import { Loader } from '../../connection/loader.js';
 import { ownBidsOf } from '../../connection/own_bids.js';
 import { readSigned } from '../../connection/receipt_reader.js';
-import { Refresh } from '../../connection/refresh.js';
 import { RequestError } from '../../connection/requests.js';
 import { auctionPath } from '../../connection/writes.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
@@ -37,7 +37,8 @@ export class BidReceipts {
   #drawn = '';
   #trouble = '';
   #isSought = false; // the address has asked for this part, which is not yet scrolled to
-  #refresh = new Refresh(() => this.#read(), (error) => this.#finish(` ${error.message}`));
+  #loader = new Loader(() => this.#ownBids.update(this.#requestDraw),
+    { onData: () => this.#finish(''), onError: () => this.#finish('') });
 
   constructor(model, requestDraw) {
     this.#model = model;
@@ -49,7 +50,7 @@ export class BidReceipts {
       this.#shown += OWN_BIDS_SHOWN;
       requestDraw();
     });
-    model.identity.listen((renamed) => { if (renamed) this.#refresh.now(); });
+    model.identity.listen((renamed) => { if (renamed) this.#loader.invalidate(); });
     this.root = element('details', { className: 'bid-receipts' },
       element('summary', { textContent: texts.mine.bids }),
       element('p', { className: 'note' }, texts.receipts.hint,
@@ -58,17 +59,15 @@ export class BidReceipts {
     this.root.addEventListener('toggle', requestDraw);
   }
 
+  get hasFailed() { return this.#loader.state === 'failed'; }
+
   open({ query }, isSought, isReturn) {
     if (isSought || !isReturn) this.root.open = isSought;
     this.#isSought = isSought && !isReturn;
     this.#auctionId = query.get('auction');
     this.#shown = OWN_BIDS_SHOWN;
     this.#drawn = '';
-    this.#refresh.open();
-  }
-
-  close() {
-    this.#refresh.close();
+    this.#loader.start();
   }
 
   draw() {
@@ -120,11 +119,6 @@ export class BidReceipts {
     }
   }
 
-  async #read() {
-    await this.#ownBids.update(this.#requestDraw);
-    this.#finish('');
-  }
-
   #finish(trouble) {
     this.#trouble = trouble;
     this.#requestDraw();
@@ -136,6 +130,7 @@ export class BidReceipts {
     if (this.#ownBids.isReading) {
       return texts.receipts.looking({ name, count: formatWhole(this.#ownBids.read) });
     }
+    if (count === 0 && this.hasFailed) return '';
     const words = count === 0 ? texts.receipts.noBids({ name })
       : texts.receipts.entries({ count, name });
     return words + this.#trouble;

@@ -1,6 +1,6 @@
 // The steps of a restore that report something: the settings, and the payments at Stripe.
 
-import { Poll } from '../../connection/poll.js';
+import { answerAt, Loader } from '../../connection/loader.js';
 import { INVOICES_POLL_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { displayName } from '../../state/account_names.js';
@@ -54,19 +54,8 @@ export class StripeStep {
   #state = element('p', { role: 'status' });
   #overpaid = element('p', { className: 'field-problem data' });
   #found;
-  /** @type {Api.Credit[]} */
-  #credits = [];
-  /** @type {Poll<Api.CreditList>} */
-  #poll = new Poll('api/credits', {
-    lists: ['credits', 'card_cases'],
-    isAnswer: ({ credits }) => Array.isArray(credits),
-    pauseMs: INVOICES_POLL_MS,
-    show: (answer) => {
-      this.#credits = answer?.credits ?? this.#credits;
-      this.#requestDraw();
-    },
-  });
-  #requestDraw;
+  /** @type {Loader<Api.CreditList>} */
+  #credits;
   /** @type {string[]} */
   warnings = [];
 
@@ -75,19 +64,15 @@ export class StripeStep {
    * @param {() => void} requestDraw
    */
   constructor(model, requestDraw) {
-    this.#requestDraw = requestDraw;
+    this.#credits = new Loader(answerAt('api/credits', 'credits', ['credits', 'card_cases']),
+      { pauseMs: INVOICES_POLL_MS, onChange: requestDraw });
     this.#found = new FoundPayments(model);
     this.root = step(texts.restore.stripe, this.#state, this.#overpaid, this.#found.root);
   }
 
   open() {
     this.#found.open();
-    this.#poll.start();
-  }
-
-  close() {
-    this.#found.close();
-    this.#poll.stop();
+    this.#credits.start();
   }
 
   /** @param {Api.Restore} restore */
@@ -101,11 +86,11 @@ export class StripeStep {
     const summary = `${words} ${toAssign}`.trim();
     if (summary !== this.#state.textContent) {
       // The list polls by itself, and would otherwise lag behind this summary.
-      this.close();
-      this.open();
+      this.#found.refresh();
+      this.#credits.refresh();
     }
     setText(this.#state, summary);
-    const overpaid = overpaidWords(stripe?.found ?? [], this.#credits);
+    const overpaid = overpaidWords(stripe?.found ?? [], this.#credits.data?.credits ?? []);
     setText(this.#overpaid, overpaid);
     this.warnings = [state === 'searching' || state === 'failing' ? words : '', toAssign, overpaid];
   }

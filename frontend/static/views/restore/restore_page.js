@@ -57,11 +57,6 @@ export class RestorePage {
     this.draw();
   }
 
-  close() {
-    this.#setup.stop();
-    this.#stripe.close();
-  }
-
   draw() {
     const { state = null, isPending = false } = this.#model.restore ?? {};
     setText(this.#state, stateWords(state, isPending));

@@ -1,9 +1,8 @@
 // The auction house: how to reach it, its opening hours, payment and terms, and its legal notices.
 
+import { Loader } from '../../connection/loader.js';
 import { readHouse } from '../../connection/reads.js';
-import { Refresh } from '../../connection/refresh.js';
 import { element, setText } from '../../parts/element.js';
-import { showError, showStatus, statusLine } from '../../parts/form_status.js';
 import { Story } from '../../parts/paragraphs.js';
 import { texts } from '../../texts/texts.js';
 
@@ -19,8 +18,8 @@ export class AboutPage {
   #name = element('h2', { className: 'page-title data' });
   #sections;
   #only = null; // the section that the address names
-  #status = statusLine();
-  #refresh = new Refresh(() => this.#read(), (error) => showError(this.#status, error));
+  // The first response of the page leaves the legal notices out.
+  #loader = new Loader(readHouse, { onData: (house) => this.#model.house.update(house) });
   #edit = element('a', {
     className: 'button', href: '#/operators/house', textContent: texts.room.edit,
   });
@@ -34,19 +33,15 @@ export class AboutPage {
         element('h3', { textContent }), story.root);
       return { key, story, root };
     });
-    this.root = element('div', { className: 'view sheet' }, this.#name, this.#status,
+    this.root = element('div', { className: 'view sheet' }, this.#name,
       ...this.#sections.map(({ root }) => root), element('p', {}, this.#edit));
     model.house.listen(() => this.draw());
   }
 
   open({ path: [, part] }) {
     this.#only = Object.hasOwn(SECTIONS, part) ? part : null;
-    this.#refresh.open();
+    this.#loader.start();
     this.draw();
-  }
-
-  close() {
-    this.#refresh.close();
   }
 
   draw() {
@@ -57,11 +52,5 @@ export class AboutPage {
       story.draw(house.profile[key]);
     }
     this.#edit.hidden = !identity.isOperator;
-  }
-
-  // The first response of the page leaves the legal notices out.
-  async #read() {
-    this.#model.house.update(await readHouse());
-    showStatus(this.#status, '', 'none');
   }
 }

@@ -39,8 +39,8 @@ export class AppealBoard {
     }, POLL_MS);
   }
 
-  /** The sum of all items. */
-  get total() { return this.#items.all.reduce((sum, { total }) => sum + total, 0); }
+  /** The sum of all items, or null until they are read. */
+  get total() { return this.#items.data?.items.reduce((sum, { total }) => sum + total, 0) ?? null; }
 
   /** @param {string | null} saleId */
   follow(saleId) {

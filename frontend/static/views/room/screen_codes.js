@@ -1,8 +1,7 @@
 // The QR codes of the projector: to join the sale, to give, and to pay.
 
+import { Loader } from '../../connection/loader.js';
 import { readCodes } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
-import { onceReconnected } from '../../connection/stream.js';
 import { element } from '../../parts/element.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { isOfThisComputer } from '../printing/print_panel.js';
@@ -10,36 +9,26 @@ import { isOfThisComputer } from '../printing/print_panel.js';
 /** @typedef {'join' | 'give' | 'pay'} Purpose */
 
 export class ScreenCodes {
-  /** @type {string | null | undefined} undefined until the first request */
-  #saleId;
-  /** @type {Partial<Record<Purpose, Api.QrCode>>} empty if no phone could open the links */
-  #codes = {};
+  #loader = new Loader(readScreenCodes, { isQuiet: true });
 
   /** @param {string | null} saleId */
   follow(saleId) {
-    if (saleId === this.#saleId) return;
-    this.#saleId = saleId;
-    this.#codes = {};
-    this.#read(saleId);
+    this.#loader.follow(saleId === null ? '/' : `/#/sales/${saleId}`);
   }
 
   /** @param {Purpose} purpose */
   find(purpose) {
-    return this.#codes[purpose];
+    return this.#loader.data?.[purpose];
   }
+}
 
-  /** @param {string | null} saleId */
-  async #read(saleId) {
-    const list = saleId === null ? '/' : `/#/sales/${saleId}`;
-    try {
-      const [join, give, pay] = await readCodes([list, `${list}/give`, '/#/mine']);
-      if (saleId !== this.#saleId || isOfThisComputer(join.link)) return;
-      this.#codes = { join: join.qr, give: give.qr, pay: pay.qr };
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      if (error.isTemporary) onceReconnected(() => this.#read(saleId));
-    }
-  }
+/**
+ * @param {string} list the address of the list of lots
+ * @returns {Promise<Partial<Record<Purpose, Api.QrCode>>>} empty if no phone could open the links
+ */
+async function readScreenCodes(list) {
+  const [join, give, pay] = await readCodes([list, `${list}/give`, '/#/mine']);
+  return isOfThisComputer(join.link) ? {} : { join: join.qr, give: give.qr, pay: pay.qr };
 }
 
 /** A code with its caption. */

@@ -101,8 +101,6 @@ export class ScreenPage {
     clearTimeout(this.#controlsTimer);
     this.#wakeLock.release();
     this.#projector.close();
-    this.#appeal.follow(null);
-    this.#whole.follow(null);
     if (document.fullscreenElement === this.root) document.exitFullscreen();
   }
 
@@ -129,7 +127,7 @@ export class ScreenPage {
     const ofItems = total > 0 ? [{ currency: sale.currency, price: total }] : [];
     const raised = raisedBy(lots, ofItems).map(({ currency, amount }) => (
       formatMoneyBriefly(amount, currency)));
-    this.#raised.hidden = raised.length === 0;
+    this.#raised.hidden = raised.length === 0 || (sale?.item_count > 0 && total === null);
     const amount = raised.slice(0, 2).join(' + ');
     setText(this.#raised, isForCharity(sale, house) ? texts.room.raised({ amount })
       : texts.room.sold({ amount }));

@@ -1,7 +1,7 @@
 // The form of a sale's public page, beside a preview of it.
 
+import { Loader } from '../../connection/loader.js';
 import { readSale } from '../../connection/reads.js';
-import { Refresh } from '../../connection/refresh.js';
 import { editSale } from '../../connection/staff_requests.js';
 import { formatForField } from '../../format/amounts.js';
 import { localTimeOf, readLocalTime } from '../../format/dates.js';
@@ -11,7 +11,7 @@ import { AmountField } from '../../parts/amount_field.js';
 import { button, textInput, TimeField } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
-import { FormStatus, showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { saleHashOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/staff_texts.js';
 import { EventIntro, SponsorList } from '../event/event_parts.js';
@@ -49,8 +49,8 @@ export class AnnouncementForm {
       this.#tell, statusLine()));
   #status = new FormStatus(this.#form);
   #unsaved = new UnsavedChanges(this.#form, () => this.#load());
-  #loading = statusLine();
-  #refresh = new Refresh(() => this.#read(), (error) => showError(this.#loading, error));
+  /** @type {Loader<With<Api.Sale, 'terms'>>} */
+  #loader = new Loader(readSale, { readsOnce: true, onData: (sale) => this.#fill(sale) });
   #intro;
   #sponsorList = new SponsorList();
   #address = element('a', { className: 'data' });
@@ -68,8 +68,7 @@ export class AnnouncementForm {
         element('p', { className: 'note' }, texts.announcing.share, ' ', this.#address, ' ',
           this.#reach),
         element('div', { className: 'event' }, this.#intro.root, this.#sponsorList.root)));
-    this.root = element('div', { className: 'view' },
-      this.#loading, this.#unsaved.root, this.#body);
+    this.root = element('div', { className: 'view' }, this.#unsaved.root, this.#body);
     this.#form.addEventListener('input', () => this.#drawPreview());
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();
@@ -83,24 +82,11 @@ export class AnnouncementForm {
     if (!this.#unsaved.resume(this.#id)) this.#load();
   }
 
-  close() {
-    this.#refresh.close();
-  }
-
   #load() {
     this.#body.hidden = true;
     this.#tell.hidden = true;
     this.#status.show('');
-    showStatus(this.#loading, texts.shell.loading, 'waiting');
-    this.#refresh.open();
-  }
-
-  async #read() {
-    const sale = await readSale(this.#id);
-    if (sale.id !== this.#id) return;
-    this.#refresh.close();
-    showStatus(this.#loading, '', 'none');
-    this.#fill(sale);
+    this.#loader.start(this.#id);
   }
 
   /** @param {Api.Sale} sale */

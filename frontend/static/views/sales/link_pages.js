@@ -86,10 +86,6 @@ export class ScreensPage extends LinkPage {
     this.root.append(this.#choice.root);
   }
 
-  close() {
-    this.#choice.follow(null);
-  }
-
   draw() {
     super.draw();
     this.#choice.follow(this.#identity.isAtDesk ? this.sale : null);

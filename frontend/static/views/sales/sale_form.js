@@ -1,7 +1,7 @@
 // The form that creates a sale, or changes one.
 
+import { Loader } from '../../connection/loader.js';
 import { readSale } from '../../connection/reads.js';
-import { Refresh } from '../../connection/refresh.js';
 import { createSale, editSale } from '../../connection/staff_requests.js';
 import { localTimeOf, readLocalTime } from '../../format/dates.js';
 import { formatWhole } from '../../format/locale.js';
@@ -12,7 +12,7 @@ import {
 import { check, select, textInput, TimeField } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
-import { FormStatus, showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { hashOf } from '../../parts/router.js';
 import { texts } from '../../texts/staff_texts.js';
 import { timeZones } from '../house/house_choices.js';
@@ -53,9 +53,8 @@ export class SaleForm {
   #form;
   #status;
   #unsaved;
-  #loading = statusLine();
-  #refresh = new Refresh(() => this.#read(),
-    (error) => showError(this.#loading, error));
+  /** @type {Loader<With<Api.Sale, 'terms'>>} */
+  #loader = new Loader(readSale, { readsOnce: true, onData: (sale) => this.#fill(sale) });
 
   /** @param {Model} model */
   constructor(model) {
@@ -77,8 +76,7 @@ export class SaleForm {
       this.#submit();
     });
     this.#unsaved = new UnsavedChanges(this.#form, () => this.#load());
-    this.root = element('div', { className: 'view sheet' },
-      this.#loading, this.#unsaved.root, this.#form);
+    this.root = element('div', { className: 'view sheet' }, this.#unsaved.root, this.#form);
   }
 
   /** @param {{saleId?: string | null}} address */
@@ -89,31 +87,14 @@ export class SaleForm {
   }
 
   #load() {
-    if (this.#id === null) {
-      this.#fill(null);
-      return;
-    }
-    this.#form.hidden = true;
-    showStatus(this.#loading, texts.shell.loading, 'waiting');
-    this.#refresh.open();
-  }
-
-  close() {
-    this.#refresh.close();
-  }
-
-  async #read() {
-    const id = this.#id;
-    if (id === null) return;
-    const sale = await readSale(id);
-    if (id === this.#id) this.#fill(sale);
+    this.#loader.start(this.#id);
+    if (this.#id === null) this.#fill(null);
+    else this.#form.hidden = true;
   }
 
   /** @param {Sale | null} sale */
   #fill(sale) {
     const { house, sales } = this.#model;
-    this.#refresh.close();
-    showStatus(this.#loading, '', 'none');
     this.#status.show('');
     this.#form.hidden = false;
     this.#form.reset();

@@ -1,7 +1,7 @@
 // The operators' first page: what to do next, and all sales.
 
-import { Refresh } from '../../connection/refresh.js';
 import { readList } from '../../connection/lists.js';
+import { Loader } from '../../connection/loader.js';
 import { read } from '../../connection/requests.js';
 import { SetupWatch } from '../../connection/setup.js';
 import { salePath } from '../../connection/writes.js';
@@ -17,6 +17,11 @@ import { SetupNotices } from '../setup/setup_notices.js';
 import { comingSale, NextSteps } from './next_steps.js';
 import { stateWords } from './state_words.js';
 
+/** @typedef {{withGuests: string | null, hasRecovery: boolean}} Progress */
+
+/** @type {Progress} */
+const NO_PROGRESS = { withGuests: null, hasRecovery: false };
+
 export class SalesPage {
   #model;
   #trouble = element('p', { className: 'headline', hidden: true });
@@ -28,10 +33,9 @@ export class SalesPage {
   }, SETUP_NOTICES_POLL_MS);
   #notices = new SetupNotices(this.#setup);
   #steps = new NextSteps(() => this.#drawSteps());
-  /** @type {{withGuests: string | null, hasRecovery: boolean}} */
-  #known = { withGuests: null, hasRecovery: false };
-  // Without an answer these steps are shown as not done.
-  #refresh = new Refresh(() => this.#read(), () => {});
+  /** @type {Loader<Progress>} */
+  #progress = new Loader(() => this.#read(),
+    { ifAbsent: NO_PROGRESS, onData: () => this.#drawSteps() });
   #table = new Table(texts.staff.title, [
     { name: texts.staff.sale, isHeader: true }, { name: texts.staff.total, isNumber: true },
     { name: texts.operators.lots, isNumber: true }, { name: texts.operators.state },
@@ -51,14 +55,8 @@ export class SalesPage {
 
   open() {
     this.#mails.follow(true);
-    this.#refresh.open();
+    this.#progress.start();
     this.#setup.start();
-  }
-
-  close() {
-    this.#mails.follow(false);
-    this.#refresh.close();
-    this.#setup.stop();
   }
 
   draw() {
@@ -76,7 +74,7 @@ export class SalesPage {
 
   #drawSteps() {
     this.#notices.draw(this.#model);
-    this.#steps.draw(this.#model, this.#known, this.#setup.setup);
+    this.#steps.draw(this.#model, this.#progress.data ?? NO_PROGRESS, this.#setup.setup);
     // While the list of steps is shown, it has the primary action.
     this.actions.classList.toggle('button-primary', this.#steps.root.hidden);
   }
@@ -96,11 +94,10 @@ export class SalesPage {
     /** @type {Api.Guests | null} */
     const list = id === null ? null : await read(`${salePath(id)}/guests?limit=1`);
     const own = this.#model.identity.account?.number;
-    this.#known = {
+    return {
       withGuests: list?.counts?.guests ? id : null,
       hasRecovery: links.some((link) => (
         link.account === own && link.expires_at - link.created_at > LINK_MAX_SECONDS)),
     };
-    this.#drawSteps();
   }
 }

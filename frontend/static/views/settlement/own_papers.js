@@ -1,6 +1,6 @@
 // The user's invoices and statements. They are private and have no events, so they are polled.
 
-import { Poll } from '../../connection/poll.js';
+import { answerAt, Loader } from '../../connection/loader.js';
 import { RequestError } from '../../connection/requests.js';
 import { paperPath, write } from '../../connection/writes.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
@@ -9,7 +9,7 @@ import { AmountField } from '../../parts/amount_field.js';
 import { button } from '../../parts/button.js';
 import { element } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
-import { FormStatus, showStatus, statusLine } from '../../parts/form_status.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { guarded } from '../../parts/press_guard.js';
 import { isForCharity } from '../../state/sales.js';
 import { texts } from '../../texts/texts.js';
@@ -30,28 +30,31 @@ import { codeFigure, readPaymentCodes } from './payment_codes.js';
 /** @typedef {import('./payment_codes.js').Code} Code */
 /** @typedef {{invoices: Invoice[], statements: Statement[]}} Answer */
 
+/** @type {Answer} */
+const NO_PAPERS = { invoices: [], statements: [] };
+/** @type {import('../../connection/loader.js').Source<Answer>} */
+const readPapers = answerAt('api/me/invoices',
+  ({ invoices, statements }) => Array.isArray(invoices) && Array.isArray(statements),
+  ['invoices', 'statements']);
+
 export class OwnPapers {
   #model;
   #onChange;
-  #status = statusLine();
   #boxes = new BillBoxes();
   #current = element('div', { className: 'own-papers' });
-  /** @type {Answer} */
-  #answer = { invoices: [], statements: [] };
+  #answer = NO_PAPERS;
   /** @type {Map<Invoice, Code[]>} of the invoices in #answer */
   #codes = new Map();
-  #isOpen = false;
   #hasChecked = false; // a return from the card page loads the dashboard anew
-  #poll = new Poll('api/me/invoices', {
-    lists: ['invoices', 'statements'],
-    isAnswer: (/** @type {Answer} */ answer) => (
-      Array.isArray(answer.invoices) && Array.isArray(answer.statements)),
-    show: (/** @type {Answer | null | undefined} */ answer) => this.#take(answer),
-    pauseMs: INVOICES_POLL_MS,
-  });
+  /** @type {Loader<Answer>} */
+  #loader = new Loader(
+    async (key, signal) => (this.#model.identity.account ? readPapers(key, signal) : NO_PAPERS), {
+      ifAbsent: NO_PAPERS, pauseMs: INVOICES_POLL_MS,
+      onData: (answer) => this.#take(answer), onChange: () => this.#onChange(),
+    });
 
   /** The bills with a balance, and that of the newest sale. */
-  root = element('div', { className: 'purchases' }, this.#status, this.#current);
+  root = element('div', { className: 'purchases' }, this.#current);
   /** The settled bills of earlier sales, and the consignor's statements. */
   others = element('div', { className: 'own-papers' });
 
@@ -66,7 +69,7 @@ export class OwnPapers {
     model.identity.listen(() => {
       if (number === model.identity.account?.number) return;
       number = model.identity.account?.number;
-      this.#take(undefined);
+      this.#take(NO_PAPERS);
       this.refresh();
     });
     model.house.listen(() => this.#draw());
@@ -80,29 +83,24 @@ export class OwnPapers {
 
   get invoices() { return this.#answer.invoices; }
 
-  get isEmpty() { return this.#answer.invoices.length + this.#answer.statements.length === 0; }
+  /** False until the papers are read. */
+  get isEmpty() {
+    const { data } = this.#loader;
+    return data !== null && data.invoices.length + data.statements.length === 0;
+  }
 
   /** @param {boolean} areUnfolded */
   open(areUnfolded) {
     this.#boxes.unfold(areUnfolded);
-    this.#isOpen = true;
-    this.refresh();
-  }
-
-  close() {
-    this.#isOpen = false;
-    this.refresh();
+    this.#loader.start();
   }
 
   refresh() {
-    this.#poll.stop();
-    if (this.#isOpen && this.#model.identity.account !== null) this.#poll.start();
+    this.#loader.refresh();
   }
 
-  /** @param {Answer | null | undefined} answer see Poll */
-  #take(answer = { invoices: [], statements: [] }) {
-    showStatus(this.#status, answer === null ? texts.errors.unreachable : '', 'refused');
-    if (answer === null) return;
+  /** @param {Answer} answer */
+  #take(answer) {
     if (JSON.stringify(answer) !== JSON.stringify(this.#answer)) {
       this.#answer = answer;
       this.#codes = new Map();

@@ -1,7 +1,7 @@
 // The first part of "My lots": lots that the house offers to the user, and the user's bills.
 
+import { Loader } from '../../connection/loader.js';
 import { readPurchases } from '../../connection/reads.js';
-import { Refresh } from '../../connection/refresh.js';
 import { RequestError } from '../../connection/requests.js';
 import { changeAuction } from '../../connection/writes.js';
 import { formatFullTime } from '../../format/locale.js';
@@ -29,7 +29,9 @@ export class Purchases {
   #statements = element('div', { className: 'own-papers' });
   #answer = null;
   #drawn = '';
-  #refresh = new Refresh(() => this.#read(), (error) => showError(this.#status, error));
+  #loader = new Loader(() => this.#read(), {
+    onData: (answer) => this.#take(answer), onChange: () => this.#onChange(),
+  });
 
   constructor(model, onChange) {
     this.#model = model;
@@ -38,27 +40,26 @@ export class Purchases {
     this.root = element('div', { className: 'purchases' },
       this.#offers, this.#status, this.#papers.root, this.#statements);
     this.otherPapers = this.#papers.others;
-    model.identity.listen((renamed) => { if (renamed) this.#refresh.now(); });
+    model.identity.listen((renamed) => { if (renamed) this.#loader.refresh(); });
     model.house.listen(() => this.#show());
-    model.sales.listen(() => this.#refresh.now());
+    model.sales.listen(() => this.#loader.invalidate());
   }
 
   get invoices() { return this.#papers.invoices; }
 
   get isEmpty() {
-    return this.#papers.isEmpty && !this.#offers.hasChildNodes()
+    return this.#loader.data !== null && this.#papers.isEmpty && !this.#offers.hasChildNodes()
       && !this.#statements.hasChildNodes();
   }
 
   open(areUnfolded) {
     this.#boxes.unfold(areUnfolded);
-    this.#refresh.open();
+    showStatus(this.#status, '', 'none');
+    this.#loader.start();
     this.#papers.open(areUnfolded);
   }
 
   close() {
-    this.#refresh.close();
-    this.#papers.close();
     clearPapers();
   }
 
@@ -70,14 +71,16 @@ export class Purchases {
     const isOwnAndOver = (id) => (
       standings.has(id) && store.auction(id) !== undefined && !isOpen(store.auction(id)));
     const isConcerned = [...lots, ...offers].some(({ auction_id: id }) => ids.has(id));
-    if (isConcerned || [...ids].some(isOwnAndOver)) this.#refresh.now();
+    if (isConcerned || [...ids].some(isOwnAndOver)) this.#loader.invalidate();
   }
 
   async #read() {
     const { identity } = this.#model;
-    this.#answer = identity.name === '' ? { winners: [], offers: [] }
-      : await readPurchases(identity);
-    showStatus(this.#status, '', 'none');
+    return identity.name === '' ? { winners: [], offers: [] } : readPurchases(identity);
+  }
+
+  #take(answer) {
+    this.#answer = answer;
     this.#show();
   }
 
@@ -150,6 +153,6 @@ export class Purchases {
       showError(this.#status, error);
     }
     this.#papers.refresh();
-    this.#refresh.now();
+    this.#loader.refresh();
   }
 }

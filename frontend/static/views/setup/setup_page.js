@@ -82,7 +82,6 @@ export class SetupPage {
   }
 
   close() {
-    this.#watch.stop();
     this.#offSite.close();
   }
 

@@ -1,8 +1,8 @@
 // The page for operators: totals of all lots, this page's connection, and the state of the gateway,
 // services, cluster and transactions.
 
-import { Poll } from '../../connection/poll.js';
-import { ACTIVITY_POLL_MS } from '../../limits.js';
+import { answerAt, Loader } from '../../connection/loader.js';
+import { ABSENT_POLL_MS, ACTIVITY_POLL_MS, POLL_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
 import { ClusterPanel } from './cluster_panel.js';
@@ -15,7 +15,6 @@ import { SystemMap } from './system_map.js';
 import { VerdictPanel } from './verdict_panel.js';
 import { TransactionsPanel } from './transactions_panel.js';
 
-const hasList = (name) => (answer) => Array.isArray(answer?.[name]);
 const isReadyNotifier = ({ name, healthy }) => name === 'notifier service' && healthy;
 
 export class OperatorsPage {
@@ -23,7 +22,6 @@ export class OperatorsPage {
   #signIn = element('p', { className: 'note' }, texts.operators.signInHint, ' ',
     element('a', { href: '#/in', textContent: texts.operators.signInLink }), '.');
   #mailTrouble = element('span');
-  #noticesPoll;
   #totals;
   #stream;
   #polls;
@@ -50,37 +48,26 @@ export class OperatorsPage {
       activity.root, cluster.root, notices.root,
       element('div', { className: 'metrics-columns' },
         this.#totals.root, this.#stream.root, server.root), this.#signIn);
-    this.#noticesPoll = listPoll('api/notifications', 'notifications',
+    const noticesPoll = listPoll('api/notifications', 'notifications',
       (answer) => notices.draw(answer));
     let hasCoordinators = true;
     this.#polls = [
-      new Poll('api/status', {
-        isAnswer: hasList('services'),
-        show: (status) => {
-          server.draw(status);
-          map.drawStatus(status);
-          if (status?.services.some(isReadyNotifier)) this.#noticesPoll.start();
-          else this.#noticesPoll.stop();
-        },
+      poll('api/status', 'services', (status) => {
+        server.draw(status);
+        map.drawStatus(status);
+        noticesPoll.follow(status?.services.some(isReadyNotifier) ? '' : null);
       }),
-      new Poll('api/activity', {
-        isAnswer: hasList('samples'),
-        show: (answer) => {
-          activity.draw(answer);
-          map.noteActivity(answer);
-        },
-        pauseMs: ACTIVITY_POLL_MS,
-      }),
-      new Poll('api/cluster', {
-        isAnswer: hasList('nodes'),
-        show: (answer) => {
-          verdict.draw(answer);
-          map.drawCluster(answer);
-          events.draw(answer);
-          cluster.draw(answer === undefined ? { nodes: [] } : answer);
-          // An empty list is read rarely, but with coordinators it can fill at any moment.
-          hasCoordinators = answer?.coordinators !== undefined;
-        },
+      poll('api/activity', 'samples', (answer) => {
+        activity.draw(answer);
+        map.noteActivity(answer);
+      }, ACTIVITY_POLL_MS),
+      poll('api/cluster', 'nodes', (answer) => {
+        verdict.draw(answer);
+        map.drawCluster(answer);
+        events.draw(answer);
+        cluster.draw(answer === undefined ? { nodes: [] } : answer);
+        // An empty list is read rarely, but with coordinators it can fill at any moment.
+        hasCoordinators = answer?.coordinators !== undefined;
       }),
       listPoll('api/transactions', 'transactions', (answer) => transactions.draw(answer),
         () => hasCoordinators),
@@ -88,13 +75,7 @@ export class OperatorsPage {
   }
 
   open() {
-    for (const poll of this.#polls) poll.start();
-  }
-
-  close() {
-    for (const poll of this.#polls) poll.stop();
-    this.#noticesPoll.stop();
-    this.#mails.follow(false);
+    for (const loader of this.#polls) loader.follow();
   }
 
   draw() {
@@ -109,11 +90,17 @@ export class OperatorsPage {
   }
 }
 
+// A missing answer is part of the state that this page shows. So show() is also called with null
+// after an error, and with undefined if the server lacks the path or the user may not see it.
+function poll(path, list, show, pauseMs = POLL_MS) {
+  return new Loader(answerAt(path, list), {
+    isQuiet: true, pauseMs, onData: show,
+    onError: (error) => show(error.isAbsent ? undefined : null),
+  });
+}
+
 // A server without this path is treated like one with an empty list.
 function listPoll(path, name, show, isExpected = () => false) {
-  return new Poll(path, {
-    isAnswer: hasList(name),
-    isAbsent: (answer) => answer[name].length === 0 && !isExpected(),
-    show: (answer) => show(answer === undefined ? { [name]: [] } : answer),
-  });
+  return poll(path, name, (answer) => show(answer === undefined ? { [name]: [] } : answer),
+    (answer) => (answer?.[name].length === 0 && !isExpected() ? ABSENT_POLL_MS : POLL_MS));
 }

@@ -118,8 +118,8 @@ export class OrderPage {
     this.#buyer.name.control.value = query.get('name') ?? this.#model.identity.chosenName;
     this.#payment.reset(query.has('pay') ? query.get('pay') === 'now' : this.#isOfTickets);
     this.#status.show('');
-    this.#items.follow(id);
-    this.#whole.follow(id);
+    this.#items.start(id);
+    this.#whole.start(id);
     this.#model.sales.choose(id);
     this.#held.open();
     this.#code.resume();
@@ -128,8 +128,6 @@ export class OrderPage {
 
   close() {
     this.#code.close();
-    this.#items.follow(null);
-    this.#whole.follow(null);
     this.#ticket.draw(null);
   }
 
@@ -146,7 +144,7 @@ export class OrderPage {
     this.#content.hidden = this.#code.isOpen;
     setText(this.#heading, this.#isOfTickets ? name : this.title);
     setText(this.#facts, sale && this.#isOfTickets ? whenAndWhere(sale, this.#model.house) : name);
-    setText(this.#obstacle, obstacle);
+    setText(this.#obstacle, obstacle ?? '');
     this.#held.draw();
     this.#ticket.draw(this.#isOfTickets ? sale : null);
     this.#form.hidden = obstacle !== '';
@@ -154,15 +152,13 @@ export class OrderPage {
   }
 
   /**
-   * Why there is no form, or ''.
+   * Why there is no form, or ''. Null until the sale and its items are read.
    * @param {Api.Sale | null} sale
    */
   #obstacleIn(sale) {
     const { sales, identity } = this.#model;
-    const { state, all } = this.#items;
-    if (state === 'unreachable' && all.length === 0) return texts.errors.unreachable;
-    if (sale === null && state === 'current' && all.length === 0) return texts.sales.missing;
-    if (sale === null || state === 'loading') return texts.shell.loading;
+    if (this.#items.data === null) return null;
+    if (sale === null) return this.#whole.data === null ? null : texts.sales.missing;
     if (sales.isRestoreWaiting) return texts.errors.restoreWaiting;
     if (identity.account !== null && !identity.mayBid) return texts.errors.forbidden;
     if (this.#mustSettleHeld) return texts.card.otherHeld;

@@ -1,6 +1,6 @@
 // A guest's ticket for one sale. The card page returns here, whether she has paid or not.
 
-import { Refresh } from '../../connection/refresh.js';
+import { Loader } from '../../connection/loader.js';
 import { SaleWatch } from '../../connection/sale_watch.js';
 import { salePath } from '../../connection/writes.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
@@ -25,13 +25,9 @@ export class TicketPage {
   #saleId = '';
   /** @type {Ticket | null} it stays on the screen when the connection is lost */
   #ticket = null;
-  #error = '';
-  #readAt = 0;
-  #changes = 0;
-  #refresh = new Refresh(() => this.#read(), ({ message }) => {
-    this.#error = message;
-    this.draw();
-  });
+  /** @type {Loader<Ticket | null>} */
+  #loader = new Loader((saleId) => this.#read(saleId),
+    { pauseMs: EVENT_POLL_MS, onData: (ticket) => this.#show(ticket) });
   // The organiser may move the event while the ticket is open.
   #sale = new SaleWatch(() => this.#showSale(), ITEMS_POLL_MS);
   #heading = element('h2', { className: 'data' });
@@ -39,7 +35,7 @@ export class TicketPage {
   #buy = element('a', { className: 'button button-primary', textContent: texts.event.buyTickets });
   #submit = element('button',
     { className: 'button button-primary', textContent: texts.account.goOn });
-  #sheet = new TicketSheet(() => this.#refresh.now());
+  #sheet = new TicketSheet(() => this.#loader.refresh());
   #held;
   #buyer;
   #code;
@@ -68,24 +64,20 @@ export class TicketPage {
   open({ path: [, id] }) {
     if (id !== this.#saleId || !this.#ticket?.seats.length) this.#ticket = null;
     this.#saleId = id;
-    this.#error = '';
     this.#model.sales.choose(id);
     this.#held.open();
-    this.#refresh.open();
+    this.#loader.start(id);
     this.#sale.follow(id);
     this.#code.resume();
     this.draw();
   }
 
   close() {
-    this.#refresh.close();
-    this.#sale.follow(null);
     this.#code.close();
   }
 
   tick() {
     this.#held.tick(this.#model.identity.awaitsApproval(this.#saleId));
-    if (performance.now() - this.#readAt > EVENT_POLL_MS) this.#refresh.now();
   }
 
   draw() {
@@ -108,27 +100,28 @@ export class TicketPage {
     if (this.#model.identity.account === null) {
       return this.#buyer.needsCode ? texts.tickets.whichAddress : '';
     }
-    if (this.#ticket === null) return this.#error || texts.shell.loading;
+    if (this.#ticket === null) return '';
     return this.#ticket.hasReturns ? texts.tickets.returned : texts.tickets.none;
   }
 
   // A guest who has just paid must not be told, from an earlier answer, that she has no ticket.
   #readAgain() {
-    this.#changes += 1;
     if (!this.#ticket?.seats.length) this.#ticket = null;
-    this.#refresh.now();
+    this.#loader.refresh();
   }
 
-  async #read() {
-    const { identity, house } = this.#model;
-    const [saleId, changes, number] = [this.#saleId, this.#changes, identity.account?.number];
-    this.#readAt = performance.now();
-    if (number === undefined) return;
-    const ticket = await readTicket(saleId, number);
-    if (saleId !== this.#saleId || changes !== this.#changes) return;
+  /** @param {string} saleId */
+  async #read(saleId) {
+    const { account } = this.#model.identity;
+    return account === null ? null : readTicket(saleId, account.number);
+  }
+
+  /** @param {Ticket | null} ticket */
+  #show(ticket) {
+    if (ticket === null) return;
     this.#ticket = ticket;
     this.#buy.href = saleHashOf(ticket.sale, 'tickets');
-    this.#sheet.draw(ticket, house);
+    this.#sheet.draw(ticket, this.#model.house);
     this.draw();
   }
 
