@@ -10,7 +10,7 @@ import { followIdentity, updateIdentity } from './connection/session.js';
 import { PushMessages } from './connection/push.js';
 import { readHouse } from './connection/reads.js';
 import { ReceiptReader } from './connection/receipt_reader.js';
-import { RequestError } from './connection/requests.js';
+import { orNull } from './connection/requests.js';
 import { ScreenFocus } from './connection/screen_focus.js';
 import { onReconnect } from './connection/stream.js';
 import { element } from './parts/element.js';
@@ -101,11 +101,8 @@ function alertOfLiveLots(model, notices) {
 
 // Without an answer the page keeps the profile that it has.
 async function updateHouse(house) {
-  try {
-    house.update(await readHouse());
-  } catch (error) {
-    if (!(error instanceof RequestError)) throw error;
-  }
+  const profile = await orNull(readHouse());
+  if (profile !== null) house.update(profile);
 }
 
 function offerLanguages() {

@@ -3,7 +3,7 @@
 
 import { AUCTIONS_KEPT, AUCTIONS_PER_PAGE, SALE_LOTS_KEPT, SEARCH_RESULTS } from '../limits.js';
 import { readAuctions, readLeanAuction } from './reads.js';
-import { RequestError } from './requests.js';
+import { assertRequestError, orNull } from './requests.js';
 
 export class Backlog {
   #store;
@@ -71,15 +71,10 @@ export class Backlog {
   // or with none after an error. filter: saleId, q and category, see readAuctions().
   // isWanted(raw) selects among the results.
   async search(filter, isWanted = () => true) {
-    try {
-      const page = await readAuctions({ ...filter, limit: SEARCH_RESULTS });
-      const auctions = page.auctions.filter(isWanted);
-      for (const auction of auctions) this.#store.putAuction(auction);
-      return auctions.map((auction) => String(auction?.id));
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      return [];
-    }
+    const page = await orNull(readAuctions({ ...filter, limit: SEARCH_RESULTS }));
+    const auctions = page?.auctions.filter(isWanted) ?? [];
+    for (const auction of auctions) this.#store.putAuction(auction);
+    return auctions.map((auction) => String(auction?.id));
   }
 
   // Loads auctions in which the user takes part and that are missing in the store.
@@ -99,7 +94,7 @@ export class Backlog {
       await reading();
     } catch (error) {
       // The page works with the auctions it has, and says that there are more.
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       this.#hasFailed = true;
     }
   }

@@ -1,7 +1,7 @@
 // The staff's requests about the charges of saved cards.
 
 import { CHARGE_POLL_MS, CHARGE_WAIT_MS, CHARGES_AT_ONCE } from '../limits.js';
-import { read, RequestError } from './requests.js';
+import { orNull, read } from './requests.js';
 import { salePath, write } from './writes.js';
 
 /** @typedef {{account: number, amount: number}} Wanted */
@@ -39,11 +39,9 @@ export async function chargeCard(saleId, wanted, onRetry) {
   let { charges } = answer;
   while (charges[0]?.status === 'pending' && performance.now() < until) {
     await new Promise((resolve) => { setTimeout(resolve, CHARGE_POLL_MS); });
-    try {
-      ({ charges } = await read(`${chargesPath(saleId)}?batch=${answer.batch}`));
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error; // the charge goes on
-    }
+    /** @type {Api.ChargeList | null} the charge goes on even if this request fails */
+    const list = await orNull(read(`${chargesPath(saleId)}?batch=${answer.batch}`));
+    charges = list?.charges ?? charges;
   }
   return charges[0];
 }

@@ -3,17 +3,11 @@
 import { DOOR_MATCHES_SHOWN } from '../limits.js';
 import { texts } from '../texts/staff_texts.js';
 import { readList } from './lists.js';
-import { read, RequestError } from './requests.js';
+import { read, RequestError, reworded } from './requests.js';
 import { salePath, write } from './writes.js';
 
-/** @type {Partial<Record<RequestError['code'], string>>} */
-const REFUSALS = { already_arrived: texts.door.otherDoor, seat_taken: texts.door.seatTaken };
-
-/** @param {unknown} error is thrown again, with the door's words if there are any */
-function explained(error) {
-  if (error instanceof RequestError) error.message = REFUSALS[error.code] ?? error.message;
-  return Promise.reject(error);
-}
+const explained = reworded(
+  { already_arrived: texts.door.otherDoor, seat_taken: texts.door.seatTaken });
 
 /**
  * True for the refusals that these routes get while a part of the cluster is not yet upgraded.

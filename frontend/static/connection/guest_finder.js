@@ -5,7 +5,7 @@ import { GUEST_HINT_DELAY_MS, GUEST_KEPT_MS, PEOPLE_UPDATE_MS } from '../limits.
 import { findPeople, isSureMatch } from '../state/people.js';
 import { findGuests, foundOf } from './guests.js';
 import { readAccounts } from './reads.js';
-import { RequestError } from './requests.js';
+import { orNull } from './requests.js';
 
 /** @typedef {import('./guests.js').Found} Found */
 
@@ -35,10 +35,7 @@ export class GuestFinder {
     if (this.#awaited === key) return undefined;
     clearTimeout(this.#timer);
     this.#awaited = key;
-    this.#timer = window.setTimeout(() => {
-      this.find(saleId,
-        text).catch((error) => { if (!(error instanceof RequestError)) throw error; });
-    }, GUEST_HINT_DELAY_MS);
+    this.#timer = window.setTimeout(() => orNull(this.find(saleId, text)), GUEST_HINT_DELAY_MS);
     return undefined;
   }
 

@@ -2,7 +2,7 @@
 // The choice may be older than the sign-in. After a failure, the next visit tries again.
 
 import { chosenLanguage, LANGUAGES } from '../texts/language.js';
-import { RequestError } from './requests.js';
+import { orNull } from './requests.js';
 import { updateIdentity } from './session.js';
 import { write } from './writes.js';
 
@@ -16,12 +16,8 @@ export function followChosenLanguage(identity) {
     if (!account?.number || account.number === sentFor || account.language === language
       || !Object.hasOwn(LANGUAGES, language)) return;
     sentFor = account.number;
-    try {
-      await write('PATCH', `api/accounts/${account.number}`, { language });
-      await updateIdentity(identity);
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-    }
+    const written = await orNull(write('PATCH', `api/accounts/${account.number}`, { language }));
+    if (written !== null) await updateIdentity(identity);
   };
   identity.listen(send);
   send();

@@ -5,7 +5,7 @@ import {
   forgetAccountNames, onMissingName, setAccountName, takeMissingNames,
 } from '../state/account_names.js';
 import { audience, pathFor } from '../state/audience.js';
-import { read, RequestError } from './requests.js';
+import { assertRequestError, read } from './requests.js';
 import { onceReconnected } from './stream.js';
 
 export class NameReader {
@@ -53,7 +53,7 @@ export class NameReader {
         for (const { number, name } of accounts) setAccountName(number, name, readers);
         this.#onNames();
       } catch (error) {
-        if (!(error instanceof RequestError)) throw error;
+        assertRequestError(error);
         onceReconnected(this.#onNames); // the page then asks again for the names that it shows
         return false;
       }

@@ -2,7 +2,7 @@
 // late, and a view must not describe the result of a write from the state before it.
 
 import { AUCTIONS_PER_PAGE } from '../limits.js';
-import { read, RequestError } from './requests.js';
+import { orNull, read } from './requests.js';
 import { onWritten } from './writes.js';
 
 /** @typedef {import('./writes.js').Written} Written */
@@ -21,14 +21,8 @@ export function followWrites(model) {
     const { ok, status } = written.response;
     if (!ok && !CONFLICTS.includes(status)) return;
     const index = BigInt(written.response.headers.get('Gavel-Index') ?? 0);
-    try {
-      await updateLots(model, written, index);
-      await updateSale(model, written, index);
-    } catch (error) {
-      // The write itself was answered, so ignore the failed read: the stream delivers the state
-      // later.
-      if (!(error instanceof RequestError)) throw error;
-    }
+    // The write itself was answered, so ignore a failed read: the stream delivers the state later.
+    await orNull(updateLots(model, written, index).then(() => updateSale(model, written, index)));
   });
 }
 

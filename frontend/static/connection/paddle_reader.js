@@ -3,7 +3,7 @@
 import { NAMES_A_REQUEST, NAMES_DELAY_MS, NAMES_RETRY_MS } from '../limits.js';
 import { audience, pathFor } from '../state/audience.js';
 import { followPaddles, setPaddle, takeMissingPaddles } from '../state/sale_paddles.js';
-import { read, RequestError } from './requests.js';
+import { assertRequestError, read } from './requests.js';
 
 export class PaddleReader {
   #onPaddles;
@@ -43,7 +43,7 @@ export class PaddleReader {
         ({ paddles } = await read(
           pathFor(`api/sales/${encodeURIComponent(saleId)}/paddles?accounts=${numbers}`)));
       } catch (error) {
-        if (!(error instanceof RequestError)) throw error;
+        assertRequestError(error);
         if (error.status !== 404) return false;
         // The sale was discarded, or the server is of an earlier release.
         paddles = Object.fromEntries(numbers.map((number) => [number, number]));

@@ -5,7 +5,7 @@ import { NAMES_A_REQUEST } from '../limits.js';
 import { displayName } from '../state/account_names.js';
 import { labelOf } from '../state/people.js';
 import { texts } from '../texts/texts.js';
-import { read, RequestError } from './requests.js';
+import { assertRequestError, orNull, read, RequestError } from './requests.js';
 
 /**
  * @param {string} paddle
@@ -54,15 +54,11 @@ export async function readSamePerson(bidders) {
     .slice(0, NAMES_A_REQUEST).map((name) => name.slice(1));
   /** @type {Map<string, string>} */
   const holders = new Map();
-  try {
-    /** @type {Pick<Api.Accounts, 'accounts'>} */
-    const { accounts } = numbers.length < 2 ? { accounts: [] }
-      : await read(`api/accounts?numbers=${numbers.join(',')}`);
-    for (const { number, merged_into: holder = number, merged = [] } of accounts) {
-      for (const one of [number, ...merged]) holders.set(`#${one}`, `#${holder}`);
-    }
-  } catch (error) {
-    if (!(error instanceof RequestError)) throw error;
+  /** @type {Api.Accounts | null} */
+  const answer = numbers.length < 2 ? null
+    : await orNull(read(`api/accounts?numbers=${numbers.join(',')}`));
+  for (const { number, merged_into: holder = number, merged = [] } of answer?.accounts ?? []) {
+    for (const one of [number, ...merged]) holders.set(`#${one}`, `#${holder}`);
   }
   return (one, other) => (holders.get(one) ?? one) === (holders.get(other) ?? other);
 }
@@ -79,7 +75,7 @@ export async function describeBidder(identity, typed, saleId, sentence = (label)
   try {
     return sentence(labelOf(await accountWith(typed, saleId)));
   } catch (error) {
-    if (!(error instanceof RequestError)) throw error;
+    assertRequestError(error);
     return error.message;
   }
 }

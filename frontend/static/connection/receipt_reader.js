@@ -4,7 +4,7 @@
 import { RECEIPT_ATTEMPTS, RECEIPT_FETCH_SECONDS, RECEIPT_IDLE_MS } from '../limits.js';
 import { receipts } from '../state/receipts.js';
 import { keepSigned, stored } from '../state/signed_receipts.js';
-import { read, RequestError } from './requests.js';
+import { orNull, read } from './requests.js';
 import { auctionPath, onBidPlaced } from './writes.js';
 
 /** @typedef {import('../state/receipts.js').KeptBid} KeptBid */
@@ -68,12 +68,8 @@ export class ReceiptReader {
     const bids = waiting.filter(({ auction_id: lot }) => lot === id);
     for (const { hash } of bids) this.#attempts.set(hash, (this.#attempts.get(hash) ?? 0) + 1);
     this.#readAfter(RECEIPT_IDLE_MS); // for other lots, and in case this request fails
-    try {
-      const receipt = await readSigned(id, this.#model.identity);
-      const denied = bids.find(({ hash }) => receipt?.denies.includes(hash));
-      if (denied !== undefined) this.#onDenied(denied);
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-    }
+    const receipt = await orNull(readSigned(id, this.#model.identity));
+    const denied = bids.find(({ hash }) => receipt?.denies.includes(hash));
+    if (denied !== undefined) this.#onDenied(denied);
   }
 }

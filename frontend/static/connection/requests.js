@@ -31,6 +31,30 @@ export function assertRequestError(error) {
   if (!(error instanceof RequestError)) throw error;
 }
 
+// For a request that the page can do without: resolves with null if it fails.
+export function orNull(reading) {
+  return reading.catch((error) => {
+    assertRequestError(error);
+    return null;
+  });
+}
+
+// True for a RequestError with one of these codes or statuses.
+export function isRefusal(error, ...kinds) {
+  return error instanceof RequestError
+    && (kinds.includes(error.code) || kinds.includes(error.status));
+}
+
+// Returns a function for catch() that throws the error again, with the message for its code if
+// there is one.
+export function reworded(messages) {
+  return (error) => {
+    assertRequestError(error);
+    if (Object.hasOwn(messages, error.code)) error.message = messages[error.code];
+    throw error;
+  };
+}
+
 // For a success whose content is not what the API describes.
 export function unexpectedAnswer() {
   return new RequestError(texts.errors.unreadable({ status: 200 }));

@@ -3,7 +3,7 @@
 
 import { CARD_CHECK_PAUSE_MS, CARD_CHECKS } from '../limits.js';
 import { itemsPath } from './items.js';
-import { RequestError } from './requests.js';
+import { isRefusal, orNull } from './requests.js';
 import { updateIdentity } from './session.js';
 import { pause, salePath, write } from './writes.js';
 
@@ -24,7 +24,7 @@ export async function askForCardPage(path, fields, hash, onRetry) {
   const { answer } = await ask().catch((/** @type {unknown} */ error) => {
     // The idempotency key belonged to an earlier, unanswered request whose checkout has ended. The
     // second request uses a new key.
-    if (error instanceof RequestError && error.code === 'checkout_ended') return ask();
+    if (isRefusal(error, 'checkout_ended')) return ask();
     throw error;
   });
   return answer;
@@ -49,14 +49,9 @@ export async function goToSaveCard(hash, onRetry) {
  */
 export async function checkOwnPages(identity, onUnknown) {
   for (let attempt = 0; attempt < CARD_CHECKS; attempt += 1) {
-    let isKnown = false;
-    try {
-      /** @type {{answer: Api.OwnCard}} */
-      const { answer } = await write('POST', 'api/me/card/check', {});
-      isKnown = !answer.result_unknown;
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-    }
+    /** @type {{answer: Api.OwnCard} | null} */
+    const check = await orNull(write('POST', 'api/me/card/check', {}));
+    const isKnown = check !== null && !check.answer.result_unknown;
     if (await updateIdentity(identity) && (isKnown || identity.account === null)) return true;
     onUnknown();
     await pause(CARD_CHECK_PAUSE_MS);

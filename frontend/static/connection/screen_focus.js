@@ -13,7 +13,7 @@ import {
 import { isOpen } from '../state/auction.js';
 import { CAN_SHARE, lockStream, streamPath } from './early_requests.js';
 import { readLeanAuction } from './reads.js';
-import { read, RequestError } from './requests.js';
+import { assertRequestError, read } from './requests.js';
 
 /**
  * The lots on the screen, and whether other people's bids can change which lots these are. null for
@@ -153,7 +153,7 @@ export class ScreenFocus {
     try {
       this.#model.store.putAuction(await readLeanAuction(id));
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       if (error.isTemporary) setTimeout(() => this.#readLot(id), REFRESH_RETRY_MS);
     }
   }
@@ -255,7 +255,7 @@ class Catalogue {
       try {
         await this.#read(this.#saleId, this.#changed);
       } catch (error) {
-        if (!(error instanceof RequestError)) throw error;
+        assertRequestError(error);
         // The sale was discarded.
         if (error.status === 404) this.#model.sales.refreshSoon(false);
       }

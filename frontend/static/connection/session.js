@@ -2,7 +2,7 @@
 // the page asks the server for the account behind it.
 
 import { ACCOUNT_DELAY_MS, LINK_CHECK_MS } from '../limits.js';
-import { jsonOf, read, request, RequestError, timeoutSignal } from './requests.js';
+import { jsonOf, orNull, read, request, timeoutSignal } from './requests.js';
 import { onReconnect } from './stream.js';
 import { onIdentityDoubted, write } from './writes.js';
 
@@ -13,16 +13,12 @@ let answered = 0; // the newest request with an answer
 export async function updateIdentity(identity) {
   asked += 1;
   const question = asked;
-  try {
-    const me = await read('api/me');
-    if (question < answered) return true; // a newer request was faster
-    answered = question;
-    identity.update(me);
-    return true;
-  } catch (error) {
-    if (!(error instanceof RequestError)) throw error;
-    return false;
-  }
+  const me = await orNull(read('api/me'));
+  if (me === null) return false;
+  if (question < answered) return true; // a newer request was faster
+  answered = question;
+  identity.update(me);
+  return true;
 }
 
 let timer = null;

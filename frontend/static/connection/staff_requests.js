@@ -5,7 +5,7 @@ import { MARKS_A_REQUEST } from '../limits.js';
 import { refusalText } from '../texts/refusals.js';
 import { texts } from '../texts/staff_texts.js';
 import { itemsPath } from './items.js';
-import { read, reasonIn, RequestError } from './requests.js';
+import { isRefusal, read, reasonIn, RequestError, reworded } from './requests.js';
 import { auctionPath, salePath, write } from './writes.js';
 
 /** @typedef {import('./writes.js').Method} Method */
@@ -77,13 +77,8 @@ async function sendToLot(path, fields, onRetry, ifMatch = null) {
  * @template Result
  * @param {Promise<Result>} writing
  */
-export async function explained(writing) {
-  try {
-    return await writing;
-  } catch (error) {
-    if (error instanceof RequestError) error.message = REFUSALS[error.code] ?? error.message;
-    throw error;
-  }
+export function explained(writing) {
+  return writing.catch(reworded(REFUSALS));
 }
 
 /**
@@ -283,7 +278,7 @@ export async function changePaper(method, path, fields, onRetry, tag = null) {
  * @returns {error is RequestError}
  */
 export function isOutdated(error) {
-  return error instanceof RequestError && error.status === 412;
+  return isRefusal(error, 412);
 }
 
 /**
@@ -296,7 +291,7 @@ export async function readIfServed(path) {
   try {
     return await read(path);
   } catch (error) {
-    if (error instanceof RequestError && error.status === 404) return null;
+    if (isRefusal(error, 404)) return null;
     throw error;
   }
 }
@@ -312,7 +307,7 @@ export async function readReserve(id) {
     const { reserve = null } = await read(`${auctionPath(id)}/reserve`);
     return reserve;
   } catch (error) {
-    if (error instanceof RequestError && [401, 403, 404].includes(error.status)) return null;
+    if (isRefusal(error, 401, 403, 404)) return null;
     throw error;
   }
 }

@@ -1,11 +1,9 @@
 // A button for an action that cannot be undone. It asks for confirmation, in a dialog that names
 // the auction and shows the current result of the action.
 
-import { RequestError } from '../connection/requests.js';
-import { texts } from '../texts/texts.js';
 import { confirm } from './confirmation.js';
 import { element, setText } from './element.js';
-import { showError, showStatus, statusLine } from './form_status.js';
+import { followRequest, statusLine } from './form_status.js';
 
 export class ConfirmedAction {
   #action;
@@ -57,13 +55,8 @@ export class ConfirmedAction {
 
   async #do() {
     this.#button.setAttribute('aria-busy', 'true');
-    showStatus(this.#status, this.#busyWords, 'waiting');
     try {
-      await this.#perform(() => showStatus(this.#status, texts.errors.retrying, 'waiting'));
-      showStatus(this.#status, '', 'none');
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      showError(this.#status, error);
+      await followRequest(this.#status, this.#perform, this.#busyWords);
     } finally {
       this.#button.setAttribute('aria-busy', 'false');
     }

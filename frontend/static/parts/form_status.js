@@ -1,7 +1,7 @@
 // Shows the status of a request below its form. The form cannot be sent again until the request is
 // complete. If the server names the field that it refuses, the reason is shown at that field.
 
-import { RequestError } from '../connection/requests.js';
+import { assertRequestError } from '../connection/requests.js';
 import { onceReconnected } from '../connection/stream.js';
 import { texts } from '../texts/texts.js';
 import { element, setText } from './element.js';
@@ -36,7 +36,7 @@ export class FormStatus {
     try {
       this.show(onAnswer(await request(() => this.show(texts.errors.retrying, 'waiting'))), 'done');
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       this.showError(error);
     } finally {
       this.#form.setAttribute('aria-busy', 'false');
@@ -66,6 +66,18 @@ export class FormStatus {
 export function showStatus(line, words, outcome) {
   line.dataset.outcome = outcome;
   setText(line, words);
+}
+
+// Runs request(onRetry), and shows its progress and its failure in a line without a form.
+export async function followRequest(line, request, busyWords = texts.shell.sending) {
+  showStatus(line, busyWords, 'waiting');
+  try {
+    await request(() => showStatus(line, texts.errors.retrying, 'waiting'));
+    showStatus(line, '', 'none');
+  } catch (error) {
+    assertRequestError(error);
+    showError(line, error);
+  }
 }
 
 // The message of a lost connection disappears when the connection is back.

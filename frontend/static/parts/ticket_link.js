@@ -1,6 +1,6 @@
 // The link to the user's ticket for a sale. It is hidden unless she has a seat there.
 
-import { read, RequestError } from '../connection/requests.js';
+import { orNull, read } from '../connection/requests.js';
 import { texts } from '../texts/texts.js';
 import { element } from './element.js';
 import { saleHashOf } from './sale_words.js';
@@ -29,14 +29,10 @@ export class TicketLink {
     this.root.hidden = true;
     if (sale === null || path === '') return;
     this.root.href = saleHashOf(sale, 'ticket');
-    let mayHaveSeats = true; // without an answer, the ticket's page tells her
-    try {
-      /** @type {Api.Seats} */
-      const { counts } = await read(path);
-      mayHaveSeats = counts.paid + counts.unpaid > 0;
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-    }
+    /** @type {Api.Seats | null} */
+    const seats = await orNull(read(path));
+    // Without an answer, the ticket's page tells her.
+    const mayHaveSeats = seats === null || seats.counts.paid + seats.counts.unpaid > 0;
     if (path === this.#asked) this.root.hidden = !mayHaveSeats;
   }
 }

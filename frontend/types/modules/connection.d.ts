@@ -50,6 +50,9 @@ declare module '*/requests.js' {
     readonly isAbsent: boolean;
   }
   function assertRequestError(error: unknown): asserts error is RequestError;
+  function orNull<Result>(reading: Promise<Result>): Promise<Result | null>;
+  function isRefusal(error: unknown, ...kinds: (Api.ErrorCode | number)[]): error is RequestError;
+  function reworded(messages: Partial<Record<Api.ErrorCode, string>>): (error: unknown) => never;
   function unexpectedAnswer(): RequestError;
   type ReadOptions = { timeoutMs?: number; signal?: AbortSignal };
   /** The answer is `unknown` until the variable that takes it names its schema. */

@@ -1,7 +1,7 @@
 // Tokens or links, each with a button that revokes it.
 
 import { readList } from '../../connection/lists.js';
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError } from '../../connection/requests.js';
 import { onceReconnected } from '../../connection/stream.js';
 import { write } from '../../connection/writes.js';
 import { element } from '../../parts/element.js';
@@ -27,7 +27,7 @@ export class CredentialList {
       this.#credentials = (await readList(`api/${this.#kind}`, [this.#kind]))[this.#kind];
       this.draw();
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       this.#status.showError(error);
       if (error.isTemporary) onceReconnected(() => this.update());
     }

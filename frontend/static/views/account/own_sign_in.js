@@ -1,7 +1,7 @@
 // The e-mail address and the passkeys of the account, with which the user can sign in again.
 
 import { hasPasskeys, makePasskey } from '../../connection/passkeys.js';
-import { read, RequestError } from '../../connection/requests.js';
+import { assertRequestError, read } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
 import { formatFullTime } from '../../format/locale.js';
 import { element } from '../../parts/element.js';
@@ -42,7 +42,7 @@ export class OwnSignIn {
       this.#passkeys.replaceChildren(...rows);
       this.#passkeys.hidden = rows.length === 0;
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       this.#status.showError(error);
     }
   }

@@ -1,6 +1,6 @@
 // The card that a guest has saved, with buttons that replace and remove it, and her consents.
 
-import { RequestError } from '../../connection/requests.js';
+import { reworded } from '../../connection/requests.js';
 import { checkOwnPages, goToSaveCard, removeCard } from '../../connection/saved_card.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { button } from '../../parts/button.js';
@@ -93,11 +93,7 @@ export class SavedCardPanel {
     });
     if (!isMeant) return;
     this.#status.follow((/** @type {OnRetry} */ onRetry) => (
-      removeCard(this.#model.identity, onRetry).catch((/** @type {unknown} */ error) => {
-        if (error instanceof RequestError && error.code === 'account_bound') {
-          error.message = texts.card.bound;
-        }
-        throw error;
-      })), () => texts.card.removed);
+      removeCard(this.#model.identity, onRetry)
+        .catch(reworded({ account_bound: texts.card.bound }))), () => texts.card.removed);
   }
 }

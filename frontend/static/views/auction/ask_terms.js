@@ -2,7 +2,7 @@
 // the guest has accepted them, on whichever device, so the page asks only after a refusal.
 
 import { readSale } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
+import { isRefusal } from '../../connection/requests.js';
 import { salePath, write } from '../../connection/writes.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
@@ -21,7 +21,7 @@ export async function withTerms({ sale_id: saleId }, identity, send) {
   try {
     return await send();
   } catch (error) {
-    const needsTerms = error instanceof RequestError && error.code === 'terms_not_accepted';
+    const needsTerms = isRefusal(error, 'terms_not_accepted');
     if (!needsTerms || saleId === null || !await acceptTerms(saleId, identity)) throw error;
     return send();
   }
@@ -43,7 +43,7 @@ async function acceptTerms(saleId, identity) {
     await write('POST', `${salePath(saleId)}/terms/accept`, { ...bidder, terms });
     return true;
   } catch (error) {
-    if (!(error instanceof RequestError) || error.status !== CHANGED_MEANWHILE) throw error;
+    if (!isRefusal(error, CHANGED_MEANWHILE)) throw error;
     return acceptTerms(saleId, identity);
   }
 }

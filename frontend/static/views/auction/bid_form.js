@@ -2,7 +2,7 @@
 // names the amount that it sends.
 
 import { describeBidder, findBidder } from '../../connection/paddles.js';
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError, RequestError } from '../../connection/requests.js';
 import { updateIdentity } from '../../connection/session.js';
 import { onceReconnected } from '../../connection/stream.js';
 import { formatForField, readAmount } from '../../format/amounts.js';
@@ -378,7 +378,7 @@ export class BidForm {
       if (guest === null) throw new RequestError(texts.bid.guestWanted);
       return await findBidder(identity, guest, this.#auction.sale_id);
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       this.#setResult(refused(error.message));
       this.#guest.focus();
       return null;

@@ -1,7 +1,7 @@
 // Sends a bid and describes the result. The description follows the lot, for example after a higher
 // bid.
 
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError } from '../../connection/requests.js';
 import { updateIdentitySoon } from '../../connection/session.js';
 import { placeBid } from '../../connection/writes.js';
 import { formatMoney, formatMoneyBriefly } from '../../format/locale.js';
@@ -35,7 +35,7 @@ export async function sendBid(auctionId, bid, identity, current, onRetry) {
         ? { words: '', outcome: 'none' } : describe(auction, bid, standing)),
     };
   } catch (error) {
-    if (!(error instanceof RequestError)) throw error;
+    assertRequestError(error);
     if (NOT_OF_PRICE.includes(error.code)) {
       const resultFor = error.code === 'over_limit' ? overLimit(error, bid, identity, current())
         : refused(error.message);

@@ -1,6 +1,6 @@
 // Records a payment together with the use of its excess: a donation, or another guest's bill.
 
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError, RequestError } from '../../connection/requests.js';
 import { changePaper } from '../../connection/staff_requests.js';
 import { texts } from '../../texts/staff_texts.js';
 import { moneyOf, partyWords } from '../settlement/bill_tables.js';
@@ -61,7 +61,7 @@ async function payJointly({ path, paper, tag, isExtended }, payment, excess, onR
   } else {
     await excess.sendAlone();
     await changePaper('POST', `${path}/payments`, payment, onRetry, tag).catch((error) => {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       const trouble = texts.checkout.paymentTrouble(
         { name: partyWords(paper), reason: error.message });
       throw new RequestError(`${excess.words} ${trouble}`, 409);

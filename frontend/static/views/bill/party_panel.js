@@ -5,7 +5,7 @@
 // else, it updates the bill, and the form's next press only fills the form again.
 
 import { findGuests } from '../../connection/guests.js';
-import { readTagged, RequestError } from '../../connection/requests.js';
+import { orNull, readTagged, RequestError } from '../../connection/requests.js';
 import { sendLiveAct } from '../../connection/staff_requests.js';
 import { paperPath } from '../../connection/writes.js';
 import { button } from '../../parts/controls.js';
@@ -132,7 +132,7 @@ export class PartyPanel {
   async #showTable() {
     const state = this.shown;
     if (!state?.paper.paddle || state.paper.account === null) return;
-    const found = await findGuests(state.paper.sale_id, `#${state.paper.account}`).catch(ignore);
+    const found = await orNull(findGuests(state.paper.sale_id, `#${state.paper.account}`));
     const table = found?.guests[0]?.table;
     if (table && state.path === this.#path) setText(this.#table, `${texts.guests.table} ${table}`);
   }
@@ -162,7 +162,7 @@ export class PartyPanel {
   async compareWork() {
     const state = this.shown;
     if (state === null || state.paper.payouts) return;
-    const work = await readGuestWork(state.paper).catch(ignore);
+    const work = await orNull(readGuestWork(state.paper));
     if (work && state === this.shown) this.work.show(state.paper, work);
   }
 
@@ -309,7 +309,7 @@ export class PartyPanel {
    * @param {boolean} fillsForm
    */
   async readAgain(fillsForm) {
-    return this.shown !== null && await this.#read(fillsForm).catch(ignore) === true;
+    return this.shown !== null && await orNull(this.#read(fillsForm)) === true;
   }
 
   /** @param {State<Whole>} state */
@@ -335,15 +335,6 @@ export class PartyPanel {
     replaceKeepingFocus(this.more, element('small', {}, texts.checkout.thisBill),
       ...documentButtons(this, paper, isBlank(paper)), ...kind.actions(paper, path));
   }
-}
-
-/**
- * For a read that the page can do without.
- * @param {unknown} error
- */
-function ignore(error) {
-  if (!(error instanceof RequestError)) throw error;
-  return null;
 }
 
 /** @param {Paper} paper */

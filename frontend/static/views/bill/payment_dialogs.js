@@ -1,6 +1,6 @@
 // Asks for the payments that do not settle a balance: refunds, deposits, advances and reversals.
 
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError, RequestError } from '../../connection/requests.js';
 import { changePaper } from '../../connection/staff_requests.js';
 import { paperPath } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
@@ -177,7 +177,7 @@ async function removeRoundUp(paper, line, onRetry) {
   const path = paperPath(paper.sale_id, 'invoices', paper.account ?? paper.bidder);
   const amount = moneyOf(line.amount, paper.currency);
   await changePaper('DELETE', `${path}/lines/${line.id}`, null, onRetry).catch((error) => {
-    if (!(error instanceof RequestError)) throw error;
+    assertRequestError(error);
     if (error.status === 404) return; // another desk has removed it
     throw new RequestError(texts.checkout.roundUpStays({ amount, reason: error.message }), 409);
   });

@@ -1,7 +1,7 @@
 // What the button of the payment form does: it asks the questions that the entry needs, records the
 // money, and then finishes the bill.
 
-import { readTagged, RequestError } from '../../connection/requests.js';
+import { assertRequestError, orNull, readTagged, RequestError } from '../../connection/requests.js';
 import { changePaper, isOutdated } from '../../connection/staff_requests.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
@@ -85,10 +85,7 @@ async function choose(panel, { paper, path }, { amount, action }) {
   const mayBePaddle = /^\d+$/.test(typed);
   const isAbove = amount > Math.abs(paper.balance);
   if (!mayBePaddle && !isAbove) return 'part';
-  const holder = !mayBePaddle ? null : await panel.listener.find(typed).catch((error) => {
-    if (!(error instanceof RequestError)) throw error;
-    return null;
-  });
+  const holder = !mayBePaddle ? null : await orNull(panel.listener.find(typed));
   if (path !== panel.shown?.path) return '';
   const uses = panel.kind.usesOfExcess(paper);
   const choice = isAbove && uses.length === 0 && holder === null ? ''
@@ -136,7 +133,7 @@ async function finish(panel, paths, entry, words, onRetry) {
     })), entry, onRetry);
     return words;
   } catch (error) {
-    if (!(error instanceof RequestError)) throw error;
+    assertRequestError(error);
     throw new RequestError(`${words} ${texts.checkout.unfinished({ reason: error.message })}`, 409);
   }
 }

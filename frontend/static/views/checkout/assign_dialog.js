@@ -1,7 +1,7 @@
 // The dialog in which the desk puts a found payment on a guest's bill, or decides about its orders
 // that could not return.
 
-import { read, RequestError } from '../../connection/requests.js';
+import { orNull, read } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
 import { check, select } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
@@ -86,12 +86,7 @@ function payerLine(path, id) {
  * @param {string} path of the payment
  */
 async function readPayer(path) {
-  try {
-    /** @type {Api.Payer} */
-    const { name, email } = await read(`${path}/payer`);
-    return [name, email].filter(Boolean).join(', ');
-  } catch (error) {
-    if (!(error instanceof RequestError)) throw error;
-    return '';
-  }
+  /** @type {Api.Payer | null} */
+  const payer = await orNull(read(`${path}/payer`));
+  return [payer?.name, payer?.email].filter(Boolean).join(', ');
 }

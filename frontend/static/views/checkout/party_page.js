@@ -3,7 +3,7 @@
 
 import { findGuests } from '../../connection/guests.js';
 import { readList } from '../../connection/lists.js';
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError, RequestError } from '../../connection/requests.js';
 import { salePath } from '../../connection/writes.js';
 import { formatMoneyBriefly, formatWhole } from '../../format/locale.js';
 import { BIDDER_BYTES, BUYERS_SHOWN, REQUEST_TIMEOUT_MS } from '../../limits.js';
@@ -247,7 +247,7 @@ export class PartyPage {
       if (opened === this.#opened) await this.panel.open(this.#frame.sale?.id ?? '', party);
       if (opened === this.#opened && this.#search.value === typed) this.#search.control.value = '';
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       if (opened !== this.#opened) return;
       this.#search.showProblem(error.status === 404 ? texts.desk.noGuest : error.message);
       this.#goToSearch();

@@ -1,7 +1,7 @@
 // The button that mails a reminder to everybody who owes the house money.
 
 import { readAccounts } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
+import { isRefusal, RequestError } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
 import { button } from '../../parts/controls.js';
 import { askAndSend } from '../../parts/form_dialog.js';
@@ -30,7 +30,7 @@ async function remind(onRetry) {
     const list = answer.unreachable?.map((bidder) => names.get(bidder) ?? bidder).join(', ');
     return list ? `${words} ${texts.settlement.unreachable({ names: list })}` : words;
   } catch (error) {
-    const hasNoServer = error instanceof RequestError && error.status === 404;
+    const hasNoServer = isRefusal(error, 404);
     throw hasNoServer ? new RequestError(texts.mails.noServer, 404) : error;
   }
 }

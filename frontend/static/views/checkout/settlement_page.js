@@ -3,7 +3,6 @@
 
 import { Loader } from '../../connection/loader.js';
 import { readSettlement } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
 import { markLots } from '../../connection/staff_requests.js';
 import { changeAuction } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
@@ -15,7 +14,7 @@ import { element, setText } from '../../parts/element.js';
 import { dueWords } from '../../parts/fee_words.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
-import { showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { followRequest, showStatus, statusLine } from '../../parts/form_status.js';
 import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { dataText, Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
@@ -231,15 +230,8 @@ export class SettlementPage {
   }
 
   async #change(lots, marks) {
-    showStatus(this.#status, texts.shell.sending, 'waiting');
-    try {
-      await markLots(lots.map((lot) => lot.auction_id), marks,
-        () => showStatus(this.#status, texts.errors.retrying, 'waiting'));
-      showStatus(this.#status, '', 'none');
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      showError(this.#status, error);
-    }
+    await followRequest(this.#status,
+      (onRetry) => markLots(lots.map((lot) => lot.auction_id), marks, onRetry));
     await this.#loader.refresh();
   }
 

@@ -1,6 +1,6 @@
 // Turns a command of the console into acts of the server.
 
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError } from '../../connection/requests.js';
 import { sendLiveAct } from '../../connection/staff_requests.js';
 import { readAmount } from '../../format/amounts.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
@@ -153,7 +153,7 @@ export class Clerk {
       return after.live.sequence === sequence + 1 && !isAnswered ? { lot: after }
         : { lot: after, surprise: texts.clerk.meanwhile({ state: stateWords(after) }) };
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       if (error.isTemporary || error.answer === null) {
         // A repeat is safe, since the same request is sent with the same idempotency key.
         throw new Halt(texts.clerk.unanswered, { again: { ...command, meantFor: lot } });

@@ -1,7 +1,7 @@
 // Finds the guest with a paddle.
 
 import { GuestFinder } from '../../connection/guest_finder.js';
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError } from '../../connection/requests.js';
 import { setAccountName } from '../../state/account_names.js';
 import { setPaddle } from '../../state/sale_paddles.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -74,7 +74,7 @@ export class Paddles {
     try {
       return await this.#finder.find(lot.sale_id, command.text ?? '');
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       throw new Halt(texts.clerk.unanswered, { again: { ...command, meantFor: lot } });
     }
   }

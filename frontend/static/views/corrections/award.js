@@ -1,12 +1,13 @@
 // Awards a lot to a bidder. The server refuses some awards at first, and then the user decides.
 
 import { readSamePerson } from '../../connection/paddles.js';
-import { RequestError } from '../../connection/requests.js';
+import { isRefusal } from '../../connection/requests.js';
 import { correct } from '../../connection/staff_requests.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
 
+/** @type {Api.ErrorCode[]} */
 const NEED_FORCE = ['below_price', 'reserve_not_met', 'over_limit'];
 
 /**
@@ -23,7 +24,7 @@ export async function award(id, fields, onRetry, tag = null) {
   try {
     return await correct(id, { kind: 'award', ...sheet }, onRetry, tag);
   } catch (error) {
-    if (!(error instanceof RequestError) || !NEED_FORCE.includes(error.code)) throw error;
+    if (!isRefusal(error, ...NEED_FORCE)) throw error;
     const insists = await confirm({
       title: texts.correcting.forceTitle, action: texts.correcting.force, danger: true,
       body: element('p', { textContent: `${error.message} ${texts.correcting.forceHint}` }),

@@ -3,7 +3,7 @@
 
 import { findBidder, readSamePerson } from '../../connection/paddles.js';
 import { readTaggedAuction } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
+import { isRefusal } from '../../connection/requests.js';
 import { explained } from '../../connection/staff_requests.js';
 import { auctionPath, write } from '../../connection/writes.js';
 import { formatMoney } from '../../format/locale.js';
@@ -180,8 +180,7 @@ async function sendCopy(id, fields, onRetry) {
     const { answer } = await explained(write('POST', `${auctionPath(id)}/copies`, fields, onRetry));
     return answer.auction;
   } catch (error) {
-    if (!(error instanceof RequestError) || error.code !== 'over_limit'
-      || fields.force) throw error;
+    if (!isRefusal(error, 'over_limit') || fields.force) throw error;
     const insists = await confirm({
       title: texts.correcting.forceTitle, action: texts.copies.sell, danger: true,
       body: element('p', { textContent: texts.copies.overLimit }),

@@ -4,7 +4,7 @@
 
 import { describeBidder, findBidder } from '../../connection/paddles.js';
 import { readTaggedAuction } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError, RequestError } from '../../connection/requests.js';
 import { correct, isOutdated } from '../../connection/staff_requests.js';
 import { formatForField } from '../../format/amounts.js';
 import { formatMoney } from '../../format/locale.js';
@@ -87,7 +87,7 @@ export class LotCorrections {
     try {
       await this.#copies.show();
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       showError(this.#status, error);
     } finally {
       this.#copies = null;
@@ -114,7 +114,7 @@ export class LotCorrections {
       } while (result?.outdated);
       if (result !== null) showStatus(this.#status, texts.correcting.done, 'done');
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       showError(this.#status, error);
     } finally {
       this.#isAsking = false;

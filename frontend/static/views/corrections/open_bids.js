@@ -1,7 +1,7 @@
 // The bids of a suspended account still count, and its maximums go on bidding. This offers to void
 // them, with one correction for each lot.
 
-import { read, RequestError } from '../../connection/requests.js';
+import { isRefusal, read } from '../../connection/requests.js';
 import { correct } from '../../connection/staff_requests.js';
 import { LOTS_WITH_BIDS_A_REQUEST, REQUEST_TIMEOUT_MS } from '../../limits.js';
 import { askAndSend } from '../../parts/form_dialog.js';
@@ -11,6 +11,7 @@ import { lotLines } from './lot_words.js';
 import { reasonField } from './reason_field.js';
 
 // These refusals mean that the bids were already voided, or that the lot has ended meanwhile.
+/** @type {Api.ErrorCode[]} */
 const NOTHING_LEFT = ['nothing_to_void', 'not_open'];
 
 /**
@@ -36,7 +37,7 @@ export async function offerToVoidBids(bidders, name) {
           await correct(id, { ...correction, bidder }, onRetry);
           voided.add(id);
         } catch (error) {
-          if (!(error instanceof RequestError) || !NOTHING_LEFT.includes(error.code)) throw error;
+          if (!isRefusal(error, ...NOTHING_LEFT)) throw error;
         }
       }
       return texts.correcting.voided({ count: voided.size });

@@ -2,7 +2,7 @@
 
 import { readSamePerson } from '../../connection/paddles.js';
 import { readTaggedAuction } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
+import { isRefusal, RequestError } from '../../connection/requests.js';
 import { correct, enterBid, isOutdated } from '../../connection/staff_requests.js';
 import { formatFullTime, formatMoney } from '../../format/locale.js';
 import { FAR_ABOVE } from '../../limits.js';
@@ -130,7 +130,7 @@ async function bid({ lot, bidder, amount }, onRetry) {
       onRetry);
   } catch (error) {
     const least = lot.rules?.min_next_bid ?? 0;
-    if (error instanceof RequestError && error.code === 'too_low' && least > amount) {
+    if (isRefusal(error, 'too_low') && least > amount) {
       error.message = texts.bid.tooLow(
         { least: texts.bid.atLeast({ amount: formatMoney(least, lot.currency) }) });
     }

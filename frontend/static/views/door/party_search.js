@@ -2,7 +2,7 @@
 
 import { readDoor } from '../../connection/door.js';
 import { readGuestPage } from '../../connection/guests.js';
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError } from '../../connection/requests.js';
 import {
   DOOR_MATCHES_SHOWN, DOOR_POLL_MS, DOOR_SEARCH_LENGTH, GUEST_HINT_DELAY_MS,
 } from '../../limits.js';
@@ -130,7 +130,7 @@ export class PartySearch {
     try {
       await this.read();
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       if (search !== this.current) return;
       if (!this.isAnswered) this.#onFound(null);
       this.#showRows([], error.message);

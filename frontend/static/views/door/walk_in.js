@@ -4,7 +4,7 @@
 import { readDoor } from '../../connection/door.js';
 import { changeGuests, createAccount, nameAccount } from '../../connection/guests.js';
 import { readItems } from '../../connection/items.js';
-import { RequestError } from '../../connection/requests.js';
+import { isRefusal } from '../../connection/requests.js';
 import { explained } from '../../connection/staff_requests.js';
 import { salePath, write } from '../../connection/writes.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
@@ -128,7 +128,7 @@ class WalkIn {
       }, onRetry));
       return { account, orders: answer.orders.map(({ id }) => id) };
     } catch (error) {
-      const isFull = error instanceof RequestError && error.code === 'over_capacity';
+      const isFull = isRefusal(error, 'over_capacity');
       if (!isFull || this.#exceeds) throw error;
       return await this.#mayExceed() ? this.#buy(account, lines, onRetry) : null;
     }

@@ -1,7 +1,7 @@
 // A guest's e-mail address in the staff's dialogs. The desk enters the first one, and an operator
 // corrects one that the desk has entered. After a merge, each of the guest's addresses has a field.
 
-import { read, RequestError } from '../../connection/requests.js';
+import { assertRequestError, read, reworded } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
 import { confirm } from '../../parts/confirmation.js';
 import { textInput } from '../../parts/controls.js';
@@ -14,14 +14,8 @@ import { emailField, emailProblem } from '../account/sign_in_ways.js';
 /** @typedef {Pick<Api.Account, 'number' | 'email' | 'email_from_desk'>} Owner */
 /** @typedef {{field: Field<HTMLInputElement>, number?: number, saved: string}} Address */
 
-const REFUSALS = new Map(
-  [['identity_taken', texts.emails.taken], ['has_address', texts.emails.changed]]);
-
-/** @param {unknown} error is thrown again, with the staff's words if there are any */
-function explainRefusal(error) {
-  if (error instanceof RequestError) error.message = REFUSALS.get(error.code) ?? error.message;
-  throw error;
-}
+const explainRefusal = reworded(
+  { identity_taken: texts.emails.taken, has_address: texts.emails.changed });
 
 export class EmailFields {
   #isOperator;
@@ -43,7 +37,7 @@ export class EmailFields {
     this.#show(this.#main, guest);
     this.#main.field.setHint('');
     this.#readAddresses(guest.number).catch((error) => {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       this.#main.field.setHint(error.message);
     });
   }

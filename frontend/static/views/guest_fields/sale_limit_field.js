@@ -2,7 +2,7 @@
 // sale, and from then on every form at every desk proposes it.
 
 import { readItems } from '../../connection/items.js';
-import { RequestError } from '../../connection/requests.js';
+import { orNull } from '../../connection/requests.js';
 import { editSale } from '../../connection/staff_requests.js';
 import { formatForField, readAmount } from '../../format/amounts.js';
 import { formatMoney } from '../../format/locale.js';
@@ -95,16 +95,12 @@ export class SaleLimitField extends LimitField {
     const sale = this.#sale;
     this.#ofItems = [];
     if (!sale?.item_count) return;
-    try {
-      const items = await readItems(sale.id);
-      if (sale.id !== this.#sale?.id) return;
-      this.#ofItems = items.filter(({ admits }) => !admits)
-        .flatMap(({ name, price, levels = [] }) => (
-          [price ?? 0, ...levels].map((amount) => ({ amount, name }))));
-      this.follow(this.#sale);
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-    }
+    const items = await orNull(readItems(sale.id));
+    if (items === null || sale.id !== this.#sale?.id) return;
+    this.#ofItems = items.filter(({ admits }) => !admits)
+      .flatMap(({ name, price, levels = [] }) => (
+        [price ?? 0, ...levels].map((amount) => ({ amount, name }))));
+    this.follow(this.#sale);
   }
 
   #warn() {

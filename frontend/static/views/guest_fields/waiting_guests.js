@@ -3,7 +3,7 @@
 
 import { changeGuests, lacksLimit, readGuests } from '../../connection/guests.js';
 import { readAccounts } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
+import { ignoreFailure } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
 import { WAITING_SHOWN } from '../../limits.js';
@@ -78,12 +78,9 @@ export class WaitingGuests {
     if (performance.now() - this.#readAt < withinMs) return;
     this.#readAt = performance.now();
     const sale = this.#sale;
-    try {
-      const guests = await (sale === null ? readAccounts() : readGuests(sale.id, { waiting: 1 }));
-      if (sale?.id === this.#sale?.id) this.show(guests);
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-    }
+    const guests = await (sale === null ? readAccounts() : readGuests(sale.id, { waiting: 1 }))
+      .catch(ignoreFailure);
+    if (guests !== null && sale?.id === this.#sale?.id) this.show(guests);
   }
 
   /** @param {Guest[]} accounts at least those who wait */

@@ -1,7 +1,7 @@
 // Downloads all events that pass the filter, as CSV or JSON.
 
 import { readHistory } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError } from '../../connection/requests.js';
 import { CSV_BEGIN, csvLine } from '../../format/csv.js';
 import { formatWhole } from '../../format/locale.js';
 import { HISTORY_EXPORT_MAX } from '../../limits.js';
@@ -80,7 +80,7 @@ export class HistoryExport {
         ? texts.history.saved({ count })
         : texts.history.savedFirst({ count: formatWhole(count) }));
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       setText(this.#status, error.message);
     } finally {
       this.#running = false;

@@ -1,7 +1,7 @@
 // The mails that wait or have failed, the state of the mail server, and a test mail.
 
 import { MailWatch } from '../../connection/mail_watch.js';
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError, RequestError } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
@@ -148,7 +148,7 @@ export class MailsPage {
       this.#status.show(texts.emails.corrected, 'done');
       this.#retry.focus();
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       this.#status.showError(error);
     }
   }

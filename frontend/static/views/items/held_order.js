@@ -2,7 +2,7 @@
 // learns its result after her return.
 
 import { readList } from '../../connection/lists.js';
-import { RequestError } from '../../connection/requests.js';
+import { orNull } from '../../connection/requests.js';
 import { checkOwnPages, releaseOrder } from '../../connection/saved_card.js';
 import { updateIdentity } from '../../connection/session.js';
 import { formatMoneyBriefly, formatMinute } from '../../format/locale.js';
@@ -98,21 +98,18 @@ export class HeldOrder {
     const [saleId, ...orderIds] = (loadText(AWAITED) ?? '').split(' ');
     if (orderIds.length === 0) return;
     saveText(AWAITED, '');
-    try {
-      /** @type {{invoices: Invoice[]}} */
-      const { invoices } = await readList('api/me/invoices', ['invoices', 'statements']);
-      const bill = invoices.find(({ sale_id: id }) => id === saleId);
-      const lines = bill?.lines.filter(({ order_id: id = '' }) => orderIds.includes(id)) ?? [];
-      if (lines.length === 0) {
-        const isCredit = bill !== undefined && bill.balance < 0;
-        this.#status.show(isCredit ? texts.card.paidLate : texts.card.lapsed, 'refused');
-        return;
-      }
-      const what = lines.map(({ text }) => text).join(', ');
-      this.#status.show(texts.card.orderPaid({ what }), 'done');
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error; // the mail has the result, too
+    /** @type {{invoices: Invoice[]} | null} */
+    const own = await orNull(readList('api/me/invoices', ['invoices', 'statements']));
+    if (own === null) return; // the mail has the result, too
+    const bill = own.invoices.find(({ sale_id: id }) => id === saleId);
+    const lines = bill?.lines.filter(({ order_id: id = '' }) => orderIds.includes(id)) ?? [];
+    if (lines.length === 0) {
+      const isCredit = bill !== undefined && bill.balance < 0;
+      this.#status.show(isCredit ? texts.card.paidLate : texts.card.lapsed, 'refused');
+      return;
     }
+    const what = lines.map(({ text }) => text).join(', ');
+    this.#status.show(texts.card.orderPaid({ what }), 'done');
   }
 
   #release() {

@@ -1,7 +1,7 @@
 // Lets the projectors follow the level that this desk enters. It is off at first, since a second
 // clerk who is still typing the last level must not change the room's screen.
 
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError } from '../../connection/requests.js';
 import { chooseScreen } from '../../connection/staff_requests.js';
 import { ORDER_RETRY_MS } from '../../limits.js';
 import { check } from '../../parts/controls.js';
@@ -62,7 +62,7 @@ export class CalledLevel {
         await chooseScreen(saleId, screen, () => {});
         showStatus(this.#status, '', 'none');
       } catch (error) {
-        if (!(error instanceof RequestError)) throw error;
+        assertRequestError(error);
         showError(this.#status, error);
         if (wanted !== this.#sent) return;
         this.#sent = '';

@@ -2,7 +2,7 @@
 
 import { itemsPath } from '../../connection/items.js';
 import { answerAt, Loader } from '../../connection/loader.js';
-import { RequestError } from '../../connection/requests.js';
+import { isRefusal } from '../../connection/requests.js';
 import { enterOrder, voidOrder } from '../../connection/staff_requests.js';
 import { write } from '../../connection/writes.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
@@ -153,7 +153,7 @@ function askToAssign(saleId, { id, item_id: itemId, amount, paddle }, words) {
       return enterOrder(saleId, itemId, {
         bidder: `#${guest.number}`, amount, replaces: id, once: warnedOf !== guest.number,
       }, onRetry).catch((/** @type {unknown} */ error) => {
-        if (!(error instanceof RequestError) || error.code !== 'duplicate') throw error;
+        if (!isRefusal(error, 'duplicate')) throw error;
         warnedOf = guest.number;
         field.showProblem(texts.orders.assignAgain);
         return null;

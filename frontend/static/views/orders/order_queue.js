@@ -6,7 +6,7 @@
 // entries are held until then, since their amounts depend on the answer.
 
 import { findGuests } from '../../connection/guests.js';
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError, RequestError } from '../../connection/requests.js';
 import { updateIdentity } from '../../connection/session.js';
 import { enterOrder, voidOrder } from '../../connection/staff_requests.js';
 import { newIdempotencyKey, pause } from '../../connection/writes.js';
@@ -266,7 +266,7 @@ export class OrderQueue {
       if (entry.order) await voidOrder(entry.sale.id, entry.order, () => {});
       Object.assign(entry, { state: 'undone', note: '' });
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       entry.note = error.isTemporary ? texts.orders.undoUnsent
         : texts.orders.notUndone({ reason: error.message });
       if (error.status === 404) Object.assign(entry, { state: 'undone', note: '' });
@@ -300,7 +300,7 @@ export class OrderQueue {
     try {
       await this.#enter(entry);
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       if (error.status === 403 && entry.item.isAppeal && entry.guest && fields.bidder) {
         // Clerks cannot order for the staff or for themselves, so record the pledge under its
         // paddle, for somebody else to assign.

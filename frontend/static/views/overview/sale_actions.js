@@ -2,7 +2,7 @@
 // rare ones.
 
 import { readOpenWork } from '../../connection/open_work.js';
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError } from '../../connection/requests.js';
 import { discardSale, editSale, switchSale } from '../../connection/staff_requests.js';
 import { localTimeOf } from '../../format/dates.js';
 import { formatWhole } from '../../format/locale.js';
@@ -202,7 +202,7 @@ export class SaleActions {
       if (entries.length === 0) return [];
       list.draw(sale, { entries });
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       list.draw(sale, { entries: this.#model.openWork?.entries ?? [], state: 'failed' });
     }
     list.root.addEventListener('click', ({ target }) => {

@@ -2,7 +2,7 @@
 // parcels that were sent.
 
 import { answerAt, Loader } from '../../connection/loader.js';
-import { readTagged, RequestError } from '../../connection/requests.js';
+import { assertRequestError, readTagged } from '../../connection/requests.js';
 import { paperPath, salePath } from '../../connection/writes.js';
 import { INVOICES_POLL_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
@@ -177,7 +177,7 @@ export class ParcelsPage {
       await ask({ invoice, path, tag });
       this.#afterDialog();
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       this.#issued.showError(error);
     } finally {
       this.#isAsking = false;

@@ -1,6 +1,6 @@
 // New sign-in slips for accounts that exist.
 
-import { RequestError } from '../../connection/requests.js';
+import { isRefusal } from '../../connection/requests.js';
 import { pause, write } from '../../connection/writes.js';
 import { daysAfter } from '../../format/dates.js';
 import { formatWhole } from '../../format/locale.js';
@@ -58,7 +58,7 @@ export class SlipLinks {
         this.#links.set(account, answer);
         return answer;
       } catch (error) {
-        const isLimited = error instanceof RequestError && error.status === 429;
+        const isLimited = isRefusal(error, 429);
         if (!isLimited || attempt === UNAVAILABLE_ATTEMPTS) throw error;
         await pause(REQUEST_RETRY_MAX_MS);
       }

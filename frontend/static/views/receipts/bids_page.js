@@ -4,7 +4,7 @@
 import { Loader } from '../../connection/loader.js';
 import { ownBidsOf } from '../../connection/own_bids.js';
 import { readSigned } from '../../connection/receipt_reader.js';
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError } from '../../connection/requests.js';
 import { auctionPath } from '../../connection/writes.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
@@ -103,7 +103,7 @@ export class BidReceipts {
       if (isSignable) newest = await readSigned(id, this.#model.identity);
       this.#finish('');
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       this.#finish(` ${error.message}`);
     }
     const confirming = [...stored(), ...(newest === null ? [] : [newest])]

@@ -1,6 +1,6 @@
 // Checks a proof in the browser, without sending it.
 
-import { read, RequestError } from '../../connection/requests.js';
+import { assertRequestError, read } from '../../connection/requests.js';
 import { formatFullTime, formatMoney } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { PROOF_FILE_BYTES, RECEIPT_FILE_BYTES, TEXT_SHOWN } from '../../limits.js';
@@ -70,7 +70,7 @@ export class VerifyPage {
         time: formatFullTime(since),
       }));
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       lines = [[error.message]];
     }
     this.#keys.replaceChildren(...lines.map((parts) => element('li', {}, ...parts)));

@@ -1,6 +1,6 @@
 // Changes many lots at once, with one request for each.
 
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError } from '../../connection/requests.js';
 import { correct, editLot } from '../../connection/staff_requests.js';
 import { changeAuction } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
@@ -113,7 +113,7 @@ async function forEach(lots, status, change) {
       left.delete(lot.id);
       status.show(count(), 'waiting');
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       reasons.push(`${texts.lot.number({ id: lot.lot_number })}: ${error.message}`);
       if (error.isTemporary) break;
     }

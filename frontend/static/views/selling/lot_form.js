@@ -2,7 +2,7 @@
 // again. The browser stores the entries of the seller until they are sent.
 
 import { readLeanAuction } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError } from '../../connection/requests.js';
 import { createLot, editLot, readReserve } from '../../connection/staff_requests.js';
 import { formatForField } from '../../format/amounts.js';
 import { eveningAfter, localTimeOf, readLocalTime } from '../../format/dates.js';
@@ -143,7 +143,7 @@ export class LotForm {
       this.#status.show('');
       this.#form.inert = false;
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       if (this.#purpose !== purpose) return;
       this.#purpose = null; // opening the page again tries again
       this.#status.showError(error);

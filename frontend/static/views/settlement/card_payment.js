@@ -1,6 +1,6 @@
 // Sends a buyer to the provider's card page, and asks for the result after the return.
 
-import { RequestError } from '../../connection/requests.js';
+import { orNull } from '../../connection/requests.js';
 import { askForCardPage } from '../../connection/saved_card.js';
 import { paperPath, write } from '../../connection/writes.js';
 import { cardWords } from '../../parts/card_words.js';
@@ -28,11 +28,7 @@ export async function goToCardPage(invoice, onRetry) {
  * @param {Invoice} invoice
  */
 export async function checkCardPage(invoice) {
-  try {
-    await write('POST', `${checkoutPath(invoice)}/check`, {});
-  } catch (error) {
-    if (!(error instanceof RequestError)) throw error;
-  }
+  await orNull(write('POST', `${checkoutPath(invoice)}/check`, {}));
 }
 
 /**

@@ -1,7 +1,7 @@
 // The user's invoices and statements. They are private and have no events, so they are polled.
 
 import { answerAt, Loader } from '../../connection/loader.js';
-import { RequestError } from '../../connection/requests.js';
+import { orNull } from '../../connection/requests.js';
 import { paperPath, write } from '../../connection/writes.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { INVOICES_POLL_MS } from '../../limits.js';
@@ -122,13 +122,11 @@ export class OwnPapers {
   async #readCodes() {
     const codes = this.#codes;
     const open = this.#answer.invoices.filter((one) => one.balance > 0 && !codes.has(one));
-    try {
-      for (const invoice of open) {
-        codes.set(invoice, await readPaymentCodes(invoice));
-        if (codes.get(invoice)?.length) this.#draw();
-      }
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error; // the next poll tries again
+    for (const invoice of open) {
+      const read = await orNull(readPaymentCodes(invoice));
+      if (read === null) return; // the next poll tries again
+      codes.set(invoice, read);
+      if (read.length > 0) this.#draw();
     }
   }
 

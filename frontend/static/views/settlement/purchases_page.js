@@ -2,14 +2,13 @@
 
 import { Loader } from '../../connection/loader.js';
 import { readPurchases } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
 import { changeAuction } from '../../connection/writes.js';
 import { formatFullTime } from '../../format/locale.js';
 import { button } from '../../parts/button.js';
 import { confirm } from '../../parts/confirmation.js';
-import { element, setText } from '../../parts/element.js';
+import { element } from '../../parts/element.js';
 import { costWords, dueWords } from '../../parts/fee_words.js';
-import { showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { followRequest, showStatus, statusLine } from '../../parts/form_status.js';
 import { saleNameOf } from '../../parts/sale_words.js';
 import { isOpen } from '../../state/auction.js';
 import { amountDue, feesOf } from '../../state/fees.js';
@@ -144,14 +143,8 @@ export class Purchases {
   async #answerOffer({ auction_id: id }, name) {
     const { identity } = this.#model;
     const fields = identity.account === null ? { bidder: identity.name } : {};
-    showStatus(this.#status, texts.shell.sending, 'waiting');
-    try {
-      await changeAuction(id, `offer/${name}`, fields);
-      setText(this.#status, '');
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      showError(this.#status, error);
-    }
+    await followRequest(this.#status,
+      (onRetry) => changeAuction(id, `offer/${name}`, fields, onRetry));
     this.#papers.refresh();
     this.#loader.refresh();
   }

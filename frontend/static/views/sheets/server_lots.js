@@ -2,7 +2,7 @@
 
 import { readAuctions } from '../../connection/reads.js';
 import { readList } from '../../connection/lists.js';
-import { RequestError } from '../../connection/requests.js';
+import { isRefusal, RequestError } from '../../connection/requests.js';
 import { readReserve } from '../../connection/staff_requests.js';
 import {
   AUCTIONS_PER_PAGE,
@@ -52,7 +52,7 @@ export async function addReserves(lots, saleId, { account, isOperator }) {
     ['reserves'], { limit: SHORT_ENTRIES_PAGE, timeoutMs: REQUEST_TIMEOUT_MS });
   /** @type {Api.Reserves} */
   const { reserves } = await reading.catch((error) => {
-    if (error instanceof RequestError && error.status === 403) return { reserves: {} };
+    if (isRefusal(error, 403)) return { reserves: {} };
     throw error;
   });
   for (const lot of secret) {
@@ -73,7 +73,7 @@ export async function patiently(request) {
     try {
       return await request();
     } catch (error) {
-      const isTooOften = error instanceof RequestError && error.status === TOO_OFTEN;
+      const isTooOften = isRefusal(error, TOO_OFTEN);
       if (!isTooOften || times === SLOW_DOWN_TIMES) throw error;
     }
     await new Promise((resolve) => { setTimeout(resolve, SLOW_DOWN_MS); });

@@ -2,7 +2,7 @@
 // those that have no name.
 
 import { readList } from '../../connection/lists.js';
-import { RequestError } from '../../connection/requests.js';
+import { orNull } from '../../connection/requests.js';
 import { salePath } from '../../connection/writes.js';
 import { check } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
@@ -32,14 +32,11 @@ export class ReturnedSeats {
    */
   async load({ sale_id: saleId, account, lines }) {
     if (!account || !lines.some(({ kind }) => kind === 'item')) return;
-    try {
-      /** @type {Api.Seats} */
-      const { seats } = await readList(`${salePath(saleId)}/seats?buyer=${account}`, ['seats']);
-      this.#seats = seats;
-      this.#draw();
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-    }
+    /** @type {Api.Seats | null} */
+    const answer = await orNull(readList(`${salePath(saleId)}/seats?buyer=${account}`, ['seats']));
+    if (answer === null) return;
+    this.#seats = answer.seats;
+    this.#draw();
   }
 
   /** True if the shown line has seats that are not returned; without a line, the whole bill. */

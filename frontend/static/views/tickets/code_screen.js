@@ -4,7 +4,7 @@
 // The screen has its own entry in the browser's history, whose state holds the question. So Back
 // returns to the form, and the step survives when a phone reloads the page behind the mail app.
 
-import { RequestError } from '../../connection/requests.js';
+import { assertRequestError } from '../../connection/requests.js';
 import { signIn } from '../../connection/session.js';
 import { write } from '../../connection/writes.js';
 import { button } from '../../parts/button.js';
@@ -170,7 +170,7 @@ export class CodeScreen {
     try {
       await signIn(this.#identity, proof, onRetry);
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
+      assertRequestError(error);
       if (error.code === 'link_only') this.#show(undefined);
       else if (error.code === 'link_used') this.#code.showProblem(texts.tickets.mailUsed);
       else if (error.code === 'wrong_code') this.#code.showProblem(texts.tickets.wrongCode);
