@@ -15,6 +15,7 @@ import { keyOfParty, validSeats } from '../guest_fields/parties.js';
 import { cardsOf } from '../printing/cards_page.js';
 import { PrintPanel } from '../printing/print_panel.js';
 import { SlipLinks } from '../printing/slip_links.js';
+import { askForSeat } from '../tickets/seat_dialog.js';
 import { arrivalOf, checkIn, expectedOf, hasArrived } from './check_in.js';
 import { chooseDoor, doorFor, otherEventNotice } from './own_door.js';
 import { OwnPaddles } from './own_paddles.js';
@@ -22,7 +23,6 @@ import { PartyCard } from './party_card.js';
 import { PartySearch } from './party_search.js';
 import { askAnyway } from './questions.js';
 import { RecentArrivals } from './recent_arrivals.js';
-import { askForSeat } from './seat_dialog.js';
 import { askForWalkIn } from './walk_in.js';
 
 /** @typedef {import('./check_in.js').Group} Group */
@@ -40,7 +40,8 @@ export class DoorPage {
     sale: () => this.#sale.sale,
     checkIn: () => this.#checkIn(true),
     undo: (group) => this.#undo(arrivalOf(group)),
-    editSeat: (seat) => this.#do((sale) => askForSeat(sale, seat).then(() => '')),
+    editSeat: (seat) => this.#do(
+      (sale) => askForSeat(sale, seat, texts.door.whoseSeat).then(() => '')),
     givePaddle: (party, seat) => this.#givePaddle(party, seat),
   });
   #recent = new RecentArrivals((arrival) => this.#undo(arrival));

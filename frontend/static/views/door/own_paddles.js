@@ -5,9 +5,10 @@
 import { changeSeat } from '../../connection/door.js';
 import { createAccount, lacksLimit, nameAccount, readGuest } from '../../connection/guests.js';
 import { nameProblem } from '../../state/identity.js';
+import { texts } from '../../texts/staff_texts.js';
+import { askForSeat } from '../tickets/seat_dialog.js';
 import { admit } from './check_in.js';
 import { askForPayment, chooseLimit } from './questions.js';
-import { askForSeat } from './seat_dialog.js';
 
 export class OwnPaddles {
   #model;
@@ -29,7 +30,7 @@ export class OwnPaddles {
    */
   async give(sale, party, seat, onRetry) {
     const name = nameProblem(seat.name ?? '') === null ? seat.name
-      : await askForSeat(sale, seat, { needsName: true });
+      : await askForSeat(sale, seat, texts.door.whoseSeat, { needsName: true });
     if (name === null) return null;
     if (seat.state === 'unpaid' && !seat.arrived
       && !await askForPayment(this.#model, sale, party)) return null;

@@ -1,14 +1,10 @@
 // "Who is coming?": the buyer names her companions, and answers the sale's question for each seat.
 
-import { salePath, write } from '../../connection/writes.js';
-import { bytesOf } from '../../format/text.js';
-import { SEAT_ANSWER_BYTES, SEAT_NAME_BYTES } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { element } from '../../parts/element.js';
-import { Field } from '../../parts/field.js';
-import { askAndSend } from '../../parts/form_dialog.js';
 import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { texts } from '../../texts/texts.js';
+import { askForSeat } from './seat_dialog.js';
 
 export class SeatList {
   #onSaved;
@@ -45,51 +41,7 @@ export class SeatList {
    * @param {Api.Sale} sale
    * @param {Api.Seat} seat
    */
-  #edit({ id, seat_question: question }, seat) {
-    const name = new Field(texts.tickets.guestName,
-      element('input', { name: 'name', autocomplete: 'off', value: seat.name ?? '' }));
-    const answer = question
-      && new Field(question.text, answerControl(question.choices ?? [], seat.answer ?? ''));
-    return askAndSend({
-      title: seat.item_name, action: texts.account.save,
-      content: answer ? [name.root, answer.root] : [name.root],
-      read: () => (fits(name, SEAT_NAME_BYTES) && (!answer || fits(answer, SEAT_ANSWER_BYTES)) ? {
-        id: seat.id, name: ifChanged(name, seat.name),
-        answer: answer && ifChanged(answer, seat.answer),
-      } : null),
-      send: async (change, onRetry) => {
-        await write('PATCH', `${salePath(id)}/seats`, { seats: [change] }, onRetry);
-        await this.#onSaved();
-        return true;
-      },
-    });
+  async #edit(sale, seat) {
+    if (await askForSeat(sale, seat, seat.item_name) !== null) await this.#onSaved();
   }
-}
-
-/**
- * @param {string[]} choices
- * @param {string} given it stays a choice, even if the organiser has removed it
- */
-function answerControl(choices, given) {
-  if (choices.length === 0) return element('input', { name: 'answer', value: given });
-  return element('select', { name: 'answer' }, ...[...new Set(['', ...choices, given])].map(
-    (value) => element('option',
-      { value, textContent: value || texts.tickets.noAnswer, selected: value === given })));
-}
-
-/**
- * @param {Field} field
- * @param {number} bytes
- */
-function fits(field, bytes) {
-  return field.showProblem(bytesOf(field.value).length > bytes ? texts.tickets.tooLong : null);
-}
-
-/**
- * An untouched field is not sent, so that it cannot undo what the desk has entered meanwhile.
- * @param {Field} field
- * @param {string | null} before
- */
-function ifChanged({ value }, before) {
-  return value === (before ?? '') ? undefined : value.trim();
 }
