@@ -41,7 +41,8 @@ function deliveryNote({ sale_id: sale, delivery }) {
     to_send: texts.parcels.bySending,
   };
   const textContent = delivery && words[delivery.state];
-  return textContent ? element('a', { href: saleHash(sale, 'parcels'), textContent }) : '';
+  const href = saleHash(sale, 'parcels');
+  return textContent ? element('a', { className: 'lone-link', href, textContent }) : '';
 }
 
 /** @param {Statement} statement */
@@ -90,5 +91,5 @@ function listWords(sentence, lots) {
  * @param {string} textContent
  */
 function linkTo(page, { sale_id: sale, bidder }, textContent) {
-  return element('a', { href: partyHash(sale, bidder, page), textContent });
+  return element('a', { className: 'lone-link', href: partyHash(sale, bidder, page), textContent });
 }

@@ -3,7 +3,7 @@
 
 import { changeGuests, lacksLimit, readGuests } from '../../connection/guests.js';
 import { readAccounts } from '../../connection/reads.js';
-import { ignoreFailure } from '../../connection/requests.js';
+import { orNull } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
 import { WAITING_SHOWN } from '../../limits.js';
@@ -30,7 +30,7 @@ function isWaiting(guest) {
 
 export class WaitingGuests {
   #page;
-  #link = element('a');
+  #link = element('a', { className: 'lone-link' });
   #notice = element('p', {}, this.#link);
   #heading = element('h3', { tabIndex: -1 });
   #limit;
@@ -78,8 +78,8 @@ export class WaitingGuests {
     if (performance.now() - this.#readAt < withinMs) return;
     this.#readAt = performance.now();
     const sale = this.#sale;
-    const guests = await (sale === null ? readAccounts() : readGuests(sale.id, { waiting: 1 }))
-      .catch(ignoreFailure);
+    const guests = await orNull(
+      sale === null ? readAccounts() : readGuests(sale.id, { waiting: 1 }));
     if (guests !== null && sale?.id === this.#sale?.id) this.show(guests);
   }
 

@@ -150,6 +150,7 @@ export class PhonePage {
 /** @param {LiveLot} lot */
 function linkTo(lot) {
   return element('a', {
-    className: 'data', name: lot.id, href: hashOf(['auctions', lot.id]), textContent: titleOf(lot),
+    className: 'data lone-link', name: lot.id, href: hashOf(['auctions', lot.id]),
+    textContent: titleOf(lot),
   });
 }
