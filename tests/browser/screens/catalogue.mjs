@@ -219,6 +219,7 @@ export class Viewer {
       }
       const { loading } = this.#house.texts.shell;
       assert.ok(!(await visitor.page.locator('body').innerText()).includes(loading), loading);
+      assert.equal(await visitor.page.locator('#stale-words').textContent(), '');
     });
   }
 }
