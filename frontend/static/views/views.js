@@ -1,7 +1,9 @@
 // Shows one view at a time, if the user may open it. The code and the styles of all views but
-// the list and a sale's public page are loaded when they are first needed.
+// the list and a sale's public page are loaded when they are first needed. A view has a `root`,
+// and those of the methods open(), close(), draw() and tick() that it needs.
 
-import { importEntry, retryLater } from '../connection/modules.js';
+import { stopLoadersOfView } from '../connection/loader.js';
+import { allowImportsAgain, importEntry, retryLater } from '../connection/modules.js';
 import { loadStyle } from '../parts/load_style.js';
 import { ScrollMemory } from '../parts/scroll_memory.js';
 import { mayOpen, pageAt, PAGES } from '../state/pages.js';
@@ -54,6 +56,8 @@ export class Views {
   // before: the address until now, if there is one.
   open(address, before) {
     this.#isFrontAnEvent = null;
+    cancelDialogs();
+    allowImportsAgain();
     return this.#show(address, this.#memory.enter(before));
   }
 
@@ -83,18 +87,23 @@ export class Views {
       return;
     }
     const another = view !== this.#open;
-    if (another) {
-      this.#open?.close();
-      if (this.#open !== null) this.#open.root.hidden = true;
-      view.root.hidden = false;
-    }
     const first = this.#open === null;
+    if (another && !first) this.#close();
+    view.root.hidden = false;
     this.#open = view;
     this.#title = page.name ?? null;
     document.body.dataset.view = view.root.className; // for styles outside the view
     this.#frame?.surround(page, view, address);
-    view.open(address, isReturn);
+    view.open?.(address, isReturn);
     if (!first && !isReturn) this.#begin(view, another);
+  }
+
+  // A view also ends without a change of the address, for example when the session has expired.
+  #close() {
+    cancelDialogs();
+    stopLoadersOfView();
+    this.#open.close?.();
+    this.#open.root.hidden = true;
   }
 
   async #showAgain() {
@@ -107,13 +116,13 @@ export class Views {
     if (this.#page !== null && this.#pageAt(this.#address) !== this.#page) this.#showAgain();
     this.#memory.restore();
     if (changes.all) this.#frame?.draw();
-    this.#open?.draw(changes);
+    this.#open?.draw?.(changes);
     this.#memory.restore();
   }
 
   tick() {
     this.#frame?.draw();
-    this.#open?.tick();
+    this.#open?.tick?.();
   }
 
   // Whatever the user's rights are. The front page is the list, unless its sale has a public page.
@@ -162,4 +171,9 @@ export class Views {
     }
     return this.#made.get(name);
   }
+}
+
+// A dialog asks about what its address shows. Its caller receives the same result as after Escape.
+function cancelDialogs() {
+  for (const dialog of document.querySelectorAll('dialog[open]')) dialog.close('');
 }

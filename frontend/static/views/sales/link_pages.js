@@ -34,9 +34,6 @@ class LinkPage {
 
   get sale() { return this.#sale.sale; }
 
-  close() {}
-  tick() {}
-
   draw() {
     const links = this.#linksOf(this.#sale.sale).filter(({ isShown }) => isShown);
     const drawn = JSON.stringify(links);
@@ -87,10 +84,6 @@ export class ScreensPage extends LinkPage {
     });
     this.#identity = model.identity;
     this.root.append(this.#choice.root);
-  }
-
-  close() {
-    this.#choice.follow(null);
   }
 
   draw() {

@@ -1,15 +1,14 @@
 // The first part of "My lots": lots that the house offers to the user, and the user's bills.
 
+import { Loader } from '../../connection/loader.js';
 import { readPurchases } from '../../connection/reads.js';
-import { Refresh } from '../../connection/refresh.js';
-import { RequestError } from '../../connection/requests.js';
 import { changeAuction } from '../../connection/writes.js';
 import { formatFullTime } from '../../format/locale.js';
 import { button } from '../../parts/button.js';
 import { confirm } from '../../parts/confirmation.js';
-import { element, setText } from '../../parts/element.js';
+import { element } from '../../parts/element.js';
 import { costWords, dueWords } from '../../parts/fee_words.js';
-import { showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { followRequest, showStatus, statusLine } from '../../parts/form_status.js';
 import { saleNameOf } from '../../parts/sale_words.js';
 import { isOpen } from '../../state/auction.js';
 import { amountDue, feesOf } from '../../state/fees.js';
@@ -29,7 +28,9 @@ export class Purchases {
   #statements = element('div', { className: 'own-papers' });
   #answer = null;
   #drawn = '';
-  #refresh = new Refresh(() => this.#read(), (error) => showError(this.#status, error));
+  #loader = new Loader(() => this.#read(), {
+    onData: (answer) => this.#take(answer), onChange: () => this.#onChange(),
+  });
 
   constructor(model, onChange) {
     this.#model = model;
@@ -38,27 +39,26 @@ export class Purchases {
     this.root = element('div', { className: 'purchases' },
       this.#offers, this.#status, this.#papers.root, this.#statements);
     this.otherPapers = this.#papers.others;
-    model.identity.listen((renamed) => { if (renamed) this.#refresh.now(); });
+    model.identity.listen((renamed) => { if (renamed) this.#loader.refresh(); });
     model.house.listen(() => this.#show());
-    model.sales.listen(() => this.#refresh.now());
+    model.sales.listen(() => this.#loader.invalidate());
   }
 
   get invoices() { return this.#papers.invoices; }
 
   get isEmpty() {
-    return this.#papers.isEmpty && !this.#offers.hasChildNodes()
+    return this.#loader.data !== null && this.#papers.isEmpty && !this.#offers.hasChildNodes()
       && !this.#statements.hasChildNodes();
   }
 
   open(areUnfolded) {
     this.#boxes.unfold(areUnfolded);
-    this.#refresh.open();
+    showStatus(this.#status, '', 'none');
+    this.#loader.start();
     this.#papers.open(areUnfolded);
   }
 
   close() {
-    this.#refresh.close();
-    this.#papers.close();
     clearPapers();
   }
 
@@ -70,14 +70,16 @@ export class Purchases {
     const isOwnAndOver = (id) => (
       standings.has(id) && store.auction(id) !== undefined && !isOpen(store.auction(id)));
     const isConcerned = [...lots, ...offers].some(({ auction_id: id }) => ids.has(id));
-    if (isConcerned || [...ids].some(isOwnAndOver)) this.#refresh.now();
+    if (isConcerned || [...ids].some(isOwnAndOver)) this.#loader.invalidate();
   }
 
   async #read() {
     const { identity } = this.#model;
-    this.#answer = identity.name === '' ? { winners: [], offers: [] }
-      : await readPurchases(identity);
-    showStatus(this.#status, '', 'none');
+    return identity.name === '' ? { winners: [], offers: [] } : readPurchases(identity);
+  }
+
+  #take(answer) {
+    this.#answer = answer;
     this.#show();
   }
 
@@ -141,15 +143,9 @@ export class Purchases {
   async #answerOffer({ auction_id: id }, name) {
     const { identity } = this.#model;
     const fields = identity.account === null ? { bidder: identity.name } : {};
-    showStatus(this.#status, texts.shell.sending, 'waiting');
-    try {
-      await changeAuction(id, `offer/${name}`, fields);
-      setText(this.#status, '');
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      showError(this.#status, error);
-    }
+    await followRequest(this.#status,
+      (onRetry) => changeAuction(id, `offer/${name}`, fields, onRetry));
     this.#papers.refresh();
-    this.#refresh.now();
+    this.#loader.refresh();
   }
 }

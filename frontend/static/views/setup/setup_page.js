@@ -82,11 +82,8 @@ export class SetupPage {
   }
 
   close() {
-    this.#watch.stop();
     this.#offSite.close();
   }
-
-  tick() {}
 
   draw() {
     const { setup, isUnavailable } = this.#watch;
