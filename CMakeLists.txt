@@ -47,6 +47,10 @@ endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND GAVEL_COMBINE_SOURCES)
   add_compile_options(-Wno-shadow)  # it takes the local names of another source for shadowed ones
 endif()
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND GAVEL_COMBINE_SOURCES)
+  # It takes a combined source for a header, and warns of each coroutine that holds a lambda.
+  add_compile_options(-Wno-subobject-linkage)
+endif()
 include(CheckLinkerFlag)
 check_linker_flag(CXX -fuse-ld=lld HAS_LLD)
 if(HAS_LLD)

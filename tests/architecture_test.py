@@ -376,24 +376,18 @@ def no_raw_new(path: str, text: str) -> Iterator[Offence]:
 
 
 def awaits_plain_calls(path: str, text: str) -> Iterator[Offence]:
-    """g++ 12 destroys temporaries twice if a statement with co_await has braces, a lambda or ?:."""
+    """g++ 12 destroys temporaries twice if a statement with co_await has braces, a lambda or ?:.
+    It also lays the frame out wrongly if co_await stands in a condition."""
     code = code_of(text) if is_cpp(path) else ""
     for found in re.finditer(r"(?<!operator )\bco_await\b", code):
-        before = re.split(r"[;{}]\s", code[max(found.start() - 1000, 0):found.start()])[-1]
-        is_in_condition = re.match(r"\s*(else )?(if|while|switch) \(", before)
-        depth = before.count("(") - before.count(")")
-        if is_in_condition and depth == 0:  # it is in the statement behind the condition
-            before, is_in_condition = re.split(r"\)\s", before)[-1], None
-        end = found.end()
-        while end < len(code) and code[end] != ";" and not code.startswith(") {\n", end):
-            depth += (code[end] == "(") - (code[end] == ")")
-            if is_in_condition and depth == 0:
-                break
-            end += 1
-        is_in_lambda_call = depth > 1 and code.startswith(") {\n", end)
-        if is_in_lambda_call or re.search(r"[{?]|\[(&|=|this)", before + code[found.end():end]):
+        statement = re.split(r"[;{}]\s", code[max(found.start() - 1000, 0):found.start()])[-1]
+        while (shorter := re.sub(r"\([^(){}]*\)", "", statement)) != statement:
+            statement = shorter  # complete calls and conditions have no part in the await
+        is_in_condition = re.search(r"\b(if|for|while|switch) \(", statement)
+        statement += code[found.end():code.find(";", found.end())]
+        if is_in_condition or re.search(r"[{?]", statement):
             yield Offence(path, line_of(code, found.start()),
-                          "name braced values, lambdas and ?: before the statement with co_await")
+                          "co_await stands in no condition, and beside no braces, lambda or ?:")
 
 
 _BLOCK = re.compile(r"\b(if|for|while|switch|catch) \($|\b(else|try|do)$|^$|[;{}:]$")
@@ -796,12 +790,12 @@ class TheRules(unittest.TestCase):
                     "auto x = a ? co_await f() : b;", "co_await f([&] {\n g();\n });",
                     "co_await f([x](int) {\n g();\n });", "if (co_await f({})) g();",
                     "co_return R(200, {{a, co_await f()}});", "g(co_await f(), {1});",
-                    "if (a) co_await f({});"):
+                    "if (a) co_await f({});", "if (co_await f()) g();", "while (!co_await f()) g();",
+                    "for (auto& x : g(1, co_await f())) h();"):
             self.assertEqual(self.lines(awaits_plain_calls, "x.cpp", "g();\n" + bad), [2], bad)
-        for good in ("co_await f(g(a), b[1]);", "if (co_await f()) g({1});", "// co_await f({});",
-                     "while (!co_await f()) {\n g({1});\n }", 'co_await f("?{");',
-                     "for (auto& x : co_await f()) {\n g({1});\n }", "if (a ? b : c) co_await f();",
-                     "if (a)\n co_await f();"):
+        for good in ("co_await f(g(a), b[1]);", "// co_await f({});", 'co_await f("?{");',
+                     "if (a ? b : c) co_await f();", "if (a)\n g(co_await f());",
+                     "for (; a(); --b) co_await f();"):
             self.assertEqual(self.lines(awaits_plain_calls, "x.cpp", "g({});\n" + good), [], good)
 
     def test_coroutines_take_values(self) -> None:

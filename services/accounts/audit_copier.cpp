@@ -15,7 +15,8 @@ Task<> AuditCopier::copy_all() {
         const auto machines = machines_();
         if (machines.empty()) continue;
         const auto& machine = machines[turn % machines.size()];
-        if (co_await copy_page(machine.first, machine.second)) {
+        const bool has_more = co_await copy_page(machine.first, machine.second);
+        if (has_more) {
             delay_ms = 0;
         } else {
             ++turn;

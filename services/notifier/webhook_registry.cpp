@@ -250,7 +250,8 @@ Task<> WebhookRegistry::refresh() {
     if (!has_published_) co_await next_publication();
     for (int tries = 0; tries < max_tries; ++tries) {
         std::string settings = co_await send(by_house("GET", "/settings?level=linearizable"));
-        if (co_await replace_copy(std::move(settings))) co_return;
+        const bool is_replaced = co_await replace_copy(std::move(settings));
+        if (is_replaced) co_return;
     }
     throw HTTPError(JSONResponse::unavailable(overloaded));
 }
@@ -420,7 +421,8 @@ void WebhookRegistry::apply(FeedPage page, std::function<void(bool)> done) {
 }
 
 Task<> WebhookRegistry::refresh_and_apply(FeedPage page, std::function<void(bool)> done) {
-    if (!co_await try_refresh()) co_return done(false);
+    const bool is_refreshed = co_await try_refresh();
+    if (!is_refreshed) co_return done(false);
     parts_.view.apply(std::move(page), std::move(done));
 }
 

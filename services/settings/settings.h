@@ -105,7 +105,7 @@ struct Settings {  // NOLINT(clang-analyzer-optin.performance.Padding): ordered 
     auction::StripeSettings stripe;
     bool webhook_allow_private = false;
     std::string backup_dir = {};                         // "": no backups are scheduled
-    std::optional<std::int64_t> backup_interval_s = {};  // nothing: see backups/backup_pace.h
+    std::optional<std::int64_t> backup_interval_s = {};  // nothing: see BackupPace
     OffSiteSettings off_site = {};                       // may lack its secrets, as after a restore
     std::optional<RateLimiter::Options> rate_limits;     // nothing: no limits
 

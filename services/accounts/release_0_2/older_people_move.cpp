@@ -58,7 +58,9 @@ void OlderPeopleMove::start() {
 }
 
 Task<> OlderPeopleMove::look_until_done() {
-    while (co_await find_place() != Place::log) {
+    for (;;) {
+        const Place place = co_await find_place();
+        if (place == Place::log) co_return;
         co_await pause_ms(loop_, look_again_ms);
     }
 }

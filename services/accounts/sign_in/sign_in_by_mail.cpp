@@ -80,7 +80,8 @@ Task<Response> SignInHandler::mail_link(JSONRequest request) {
     }
 
     json made = json::object();
-    if (co_await take_quota(mailbox, text_member(object, "client"), now_us)) {
+    const bool has_quota = co_await take_quota(mailbox, text_member(object, "client"), now_us);
+    if (has_quota) {
         link = co_await choose_use(link, request.caller());
         const std::string secret = co_await make_secret(link);
         const House house = co_await parts_.directory.read_house();

@@ -635,7 +635,8 @@ Task<bool> AuctionHouse::wait_for_stored_events(std::uint64_t index) {
     };
     for (int checks = 0; checks < events_checks && store_ && !feed_->suspended(); ++checks) {
         try {
-            if (co_await run_on(*events_thread_, scheduler(), sync)) co_return true;
+            const bool is_stored = co_await run_on(*events_thread_, scheduler(), sync);
+            if (is_stored) co_return true;
         } catch (const ThreadBusy&) {
             break;
         } catch (const std::exception& error) {
