@@ -242,7 +242,12 @@ Task<> HouseSettings::move_in_next_turn() {
 
 Task<> HouseSettings::store_move(Edit move) {
     is_moving_ = true;
-    co_await change(std::move(move));
+    try {
+        co_await change(std::move(move));
+    } catch (...) {
+        is_moving_ = false;  // the next tick tries again
+        throw;
+    }
     is_moving_ = false;
 }
 
