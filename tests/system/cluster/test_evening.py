@@ -15,7 +15,7 @@ from harness.command import run_gavel
 from harness.fake_stripe import fake_stripe
 from harness.gavel_process import CLUSTER, CLUSTER_TOKEN, ROOT, SERVICES_HOST, Platform, free_port
 from harness.http_client import HOST, call, url_of
-from harness.machines import files_with, wait_voters
+from harness.machines import ask_node, files_with, wait_voters
 from harness.mail_server import MailServer, link_in, text_of
 from harness.program import extended, main
 from harness.raft_cluster import DEFAULTS
@@ -146,6 +146,7 @@ class Evening:
         page = urlsplit(self.ask("POST", sale + "/purchases", {
             "lines": [{"item_id": "1"}, {"item_id": "2"}], "pay_now": True,
             "keep_card": {"up_to": 100}}, 201, self.bea)["url"])
+        self.unpaid_index = int(self.gavel.call("GET", "/api/auctions").headers["gavel-index"])
         call(page.port, "POST", page.path)
         self.ask("POST", "/me/card/check", {}, person=self.bea)
         self.assertIn("The gym", self.wait_for_mail_to_bea("Your ticket for Gala"))
@@ -332,6 +333,18 @@ class SeveralMachines(Evening):
         for _ in range(2):
             self.machines.append(self.platform(environment=self.settings | self.joining()))
         self.gavel = self.machines[-1]
+
+    def cut_the_power(self):
+        """Each leader sends a mail again until one has led for a second and logged its delivery.
+        suffer() changes the leader faster than that, so the ticket's delivery is logged first."""
+        def is_logged():
+            [outbox] = [json.loads(one["value"])
+                        for one in ask_node(self.gavel, "GET", "/settings").json["settings"]
+                        if one["name"] == "outbox-mail"]
+            return outbox.get("done_index", 0) > self.unpaid_index and not outbox["open"]
+
+        wait_for(is_logged, 30, "the log has the delivery of the ticket")
+        super().cut_the_power()
 
     def suffer(self):
         self.machines.pop(0).kill()
