@@ -680,7 +680,7 @@ TEST_CASE("answers that arrive after the gateway was destroyed do not touch it")
     auctions.answer(200, "{}");
     scheduler.advance_ms(60'000);
     CHECK(bid->status() == 200);
-    CHECK(read->status() == 200);
+    CHECK(read->status() == 500);  // its task has ended with the gateway
     CHECK(waiting->status() == 500);
 }
 
