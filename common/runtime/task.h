@@ -221,9 +221,9 @@ Task<> pause_ms(Scheduler& loop, std::int64_t delay_ms);
 Task<> next_turn(Scheduler& loop);
 
 // The pauses between the tries of a step. Each is twice as long as the one before, up to `max_ms`.
+// A coroutine makes one Backoff before its loop, and awaits pause() after each try that has failed:
 //
-//     Backoff backoff(loop, 100, 5'000);
-//     while (!co_await store()) co_await backoff.pause();
+//     if (!is_stored) co_await backoff.pause();
 class Backoff {
   public:
     Backoff(Scheduler& loop, std::int64_t first_ms, std::int64_t max_ms)

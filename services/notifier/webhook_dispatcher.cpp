@@ -1,6 +1,7 @@
 #include "services/notifier/webhook_dispatcher.h"
 
 #include <algorithm>
+#include <exception>
 #include <optional>
 #include <utility>
 
@@ -149,13 +150,17 @@ Task<std::optional<WebResponse>> WebhookDispatcher::call(Delivery delivery,
     thread->busy = true;
     ++counters_.calls;
     std::optional<WebResponse> answer;
+    std::exception_ptr failure;
     try {
         answer = co_await called;
     } catch (const ThreadBusy&) {
         // As without a free thread.
+    } catch (...) {
+        failure = std::current_exception();
     }
     thread->busy = false;
     --counters_.calls;
+    if (failure) std::rethrow_exception(failure);
     co_return answer;
 }
 

@@ -52,7 +52,12 @@ Response RequestTasks::response_to_failure(const JSONRequest& request) const {
     try {
         throw;
     } catch (const nlohmann::json::exception&) {
-        if (unreadable_ != nullptr) return JSONResponse::error(502, unreadable_);
+        if (unreadable_ != nullptr) {
+            // Not the exception's text, which can quote personal data.
+            logger_.warn("request {} {} {} failed: {}", request.request_id(), request.method(),
+                         request.path(), unreadable_);
+            return JSONResponse::error(502, unreadable_);
+        }
     } catch (...) {
         // It is handled below.
     }

@@ -223,6 +223,9 @@ Task<Response> PushHandler::make_calls(Thread* thread, Round attempt) {
     } catch (const ThreadBusy&) {
         thread->is_busy = false;
         throw HTTPError(503, too_many_pushes);
+    } catch (...) {
+        thread->is_busy = false;
+        throw;
     }
     thread->is_busy = false;
     json gone = json::object();
