@@ -72,9 +72,11 @@ Task<> BackupDownload::back_up() {
     const auto respond = std::exchange(waiting_, std::nullopt);
     if (made.packer == nullptr) {
         clean_up();
-        const char* const code = made.failure.cause == "disk_full" ? "no_room" : "backup_failed";
+        const bool is_full = made.failure.cause == "disk_full";
+        const auto status =
+            is_full ? ErrorStatus{409, "no_room"} : ErrorStatus{409, "backup_failed"};
         const std::string why = "the backup has failed: " + made.failure.detail;
-        if (respond) (*respond)(JSONResponse::error({409, code}, why));
+        if (respond) (*respond)(JSONResponse::error(status, why));
         co_return;
     }
     packer_ = std::move(made.packer);
