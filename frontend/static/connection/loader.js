@@ -3,8 +3,8 @@
 
 import { ABSENT_POLL_MS, REFRESH_RETRY_MS, SLOW_LOAD_MS } from '../limits.js';
 import { readList } from './lists.js';
+import { onReconnect } from './reconnects.js';
 import { assertRequestError, read, unexpectedAnswer } from './requests.js';
-import { onReconnect } from './stream.js';
 
 /** @typedef {import('./requests.js').RequestError} RequestError */
 

@@ -3,7 +3,7 @@
 import { requestTexts } from '../texts/language.js';
 import { pathOfFile, reloadIfGone, reloadUnlessTyping } from '../texts/page_files.js';
 import { addTexts, language, LANGUAGES } from '../texts/texts.js';
-import { onReconnect } from './stream.js';
+import { onReconnect } from './reconnects.js';
 
 const RETRY_MS = 2_000;
 const MOST_FAILURES_WHILE_SERVED = 2;

@@ -5,8 +5,8 @@ import {
   forgetAccountNames, onMissingName, setAccountName, takeMissingNames,
 } from '../state/account_names.js';
 import { audience, pathFor } from '../state/audience.js';
+import { onceReconnected } from './reconnects.js';
 import { assertRequestError, read } from './requests.js';
-import { onceReconnected } from './stream.js';
 
 export class NameReader {
   #identity;

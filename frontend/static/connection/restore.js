@@ -2,7 +2,7 @@
 
 import { RESTORE_POLL_MS } from '../limits.js';
 import { answerAt, Loader } from './loader.js';
-import { onReconnect } from './stream.js';
+import { onReconnect } from './reconnects.js';
 import { write } from './writes.js';
 
 export class RestoreWatch {

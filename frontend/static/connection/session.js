@@ -2,8 +2,8 @@
 // the page asks the server for the account behind it.
 
 import { ACCOUNT_DELAY_MS, LINK_CHECK_MS } from '../limits.js';
+import { onReconnect } from './reconnects.js';
 import { jsonOf, orNull, read, request, timeoutSignal } from './requests.js';
-import { onReconnect } from './stream.js';
 import { onIdentityDoubted, write } from './writes.js';
 
 let asked = 0;

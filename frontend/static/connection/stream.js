@@ -9,28 +9,12 @@ import { isAfter, parseEventId } from '../state/auction.js';
 import {
   FIRST_SALE, STREAM_TYPES, streamName, streamPath, takeEarlyStream,
 } from './early_requests.js';
+import { announceReconnect } from './reconnects.js';
 import { localSeconds } from './server_clock.js';
 import { SharedStream } from './shared_stream.js';
 
-const reconnectListeners = new Set();
 // The events of a narrow stream have no order, so tabs that share it are all at this position.
 const NARROW_POSITION = 'narrow-0.0';
-
-// listener(hasGap) is called when the page is connected again, and after a new snapshot. In the
-// meantime requests may have failed. hasGap: events were missed, too, so views must read again what
-// they have requested. Returns a function that removes the listener.
-export function onReconnect(listener) {
-  reconnectListeners.add(listener);
-  return () => reconnectListeners.delete(listener);
-}
-
-// Calls listener() at the next reconnect only.
-export function onceReconnected(listener) {
-  const stop = onReconnect(() => {
-    stop();
-    listener();
-  });
-}
 
 export class UpdateStream {
   #handlers;
@@ -291,7 +275,7 @@ export class UpdateStream {
     this.#failures = 0;
     this.#setState('live');
     if (before === 'connecting' || (before === 'live' && !hasSnapshot)) return;
-    for (const listener of reconnectListeners) listener(hasSnapshot);
+    announceReconnect(hasSnapshot);
   }
 
   #connectLater() {

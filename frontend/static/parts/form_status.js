@@ -1,8 +1,8 @@
 // Shows the status of a request below its form. The form cannot be sent again until the request is
 // complete. If the server names the field that it refuses, the reason is shown at that field.
 
+import { onceReconnected } from '../connection/reconnects.js';
 import { assertRequestError } from '../connection/requests.js';
-import { onceReconnected } from '../connection/stream.js';
 import { texts } from '../texts/texts.js';
 import { element, setText } from './element.js';
 import { fieldSentAs } from './field.js';

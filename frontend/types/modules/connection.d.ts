@@ -91,8 +91,6 @@ declare module '*/stream.js' {
     widen(): void;
     reconnect(): void;
   }
-  function onceReconnected(listener: () => void): void;
-  function onReconnect(listener: (hasGap: boolean) => void): () => void;
 }
 
 declare module '*/writes.js' {

@@ -1,8 +1,8 @@
 // Tokens or links, each with a button that revokes it.
 
 import { readList } from '../../connection/lists.js';
+import { onceReconnected } from '../../connection/reconnects.js';
 import { assertRequestError } from '../../connection/requests.js';
-import { onceReconnected } from '../../connection/stream.js';
 import { write } from '../../connection/writes.js';
 import { element } from '../../parts/element.js';
 import { texts } from '../../texts/texts.js';

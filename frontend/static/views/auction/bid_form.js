@@ -2,9 +2,9 @@
 // names the amount that it sends.
 
 import { describeBidder, findBidder } from '../../connection/paddles.js';
+import { onceReconnected } from '../../connection/reconnects.js';
 import { assertRequestError, RequestError } from '../../connection/requests.js';
 import { updateIdentity } from '../../connection/session.js';
-import { onceReconnected } from '../../connection/stream.js';
 import { formatForField, readAmount } from '../../format/amounts.js';
 import { formatFullTime, formatMoneyBriefly } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';

@@ -1,7 +1,7 @@
 // The controls on a card in a house without accounts and sales: an amount, "Bid" and "Close". A lot
 // whose bids need an explanation, such as maximums, takes them only on its own page.
 
-import { onceReconnected } from '../../connection/stream.js';
+import { onceReconnected } from '../../connection/reconnects.js';
 import { formatForField, readAmount } from '../../format/amounts.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { DOUBLE_PRESS_MS } from '../../limits.js';

@@ -4,7 +4,7 @@
 
 import { RequestError } from '../../connection/requests.js';
 import { uploadImage } from '../../connection/images.js';
-import { onceReconnected } from '../../connection/stream.js';
+import { onceReconnected } from '../../connection/reconnects.js';
 import { IMAGES_A_LOT } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
