@@ -23,9 +23,11 @@ TEST_CASE("settings file: a comment after a value is no part of it") {
     CHECK(parsed("DATA_DIR= # none").values.at("DATA_DIR").empty());
 }
 
-TEST_CASE("settings file: a word of the help is not the name of a setting") {
-    CHECK_THROWS_AS(parsed("TLS=require"), ConfigError);
-    CHECK_THROWS_AS(parsed("URL=https://auctions.example.org"), ConfigError);
+TEST_CASE("settings file: unknown names that earlier releases accepted are reported and ignored") {
+    const SettingsFile file = parsed("TLS=require\nURL=https://auctions.example.org");
+    CHECK(file.values.empty());
+    REQUIRE(file.doubts.size() == 2);
+    CHECK(file.doubts[0].ends_with("line 1: there is no setting TLS, so it is ignored"));
 }
 
 TEST_CASE("settings file: a # in quotes or within a word belongs to the value") {
