@@ -9,6 +9,7 @@
 #include "services/auction/cards/restore/bill_metadata.h"
 #include "services/auction/cards/stripe_amounts.h"
 #include "services/auction/cards/stripe_objects.h"
+#include "services/contract/input.h"
 #include "services/contract/limits.h"
 
 namespace gavel::auction {
@@ -23,8 +24,7 @@ constexpr std::int64_t clock_skew_us = 60'000'000;
 constexpr std::int64_t keeping_seconds = 86'400;
 
 std::string page_in(const json& session) {
-    const json& value = member_of(session, "url");
-    const std::string url = value.is_string() ? value.get<std::string>() : "";
+    const std::string url = text_member(session, "url");
     const bool is_web = url.starts_with("https://") || url.starts_with("http://");
     return is_web && url.size() <= limits::max_checkout_url_bytes ? url : "";
 }

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "common/base/json.h"
+#include "services/contract/input.h"
 #include "services/contract/limits.h"
 
 namespace gavel::auction {
@@ -32,8 +33,7 @@ std::string without_keys(std::string message) {
 }
 
 std::string message_in(const nlohmann::json& error, const std::string& key) {
-    const nlohmann::json& text = member_of(error, "message");
-    std::string message = text.is_string() ? text.get<std::string>() : "";
+    std::string message = text_member(error, "message");
     const std::string_view mark = "[key]";
     for (auto at = key.empty() ? std::string::npos : message.find(key); at != std::string::npos;
          at = message.find(key, at + mark.size())) {
@@ -59,16 +59,12 @@ const nlohmann::json& member_of(const nlohmann::json& object, const char* name) 
 }
 
 std::string word_in(const nlohmann::json& object, const char* name) {
-    const nlohmann::json& value = member_of(object, name);
-    if (!value.is_string()) return "";
-    const auto& word = value.get_ref<const std::string&>();
+    const std::string word = text_member(object, name);
     return is_word(word) ? word : "";
 }
 
 std::string short_text_in(const nlohmann::json& object, const char* name) {
-    const nlohmann::json& value = member_of(object, name);
-    if (!value.is_string()) return "";
-    const auto& text = value.get_ref<const std::string&>();
+    const std::string text = text_member(object, name);
     return text.size() <= limits::max_stripe_text_bytes ? text : "";
 }
 

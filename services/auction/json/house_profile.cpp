@@ -131,8 +131,7 @@ std::string profile_in(const SettingsTable& settings) {
 }
 
 std::string profile_field(const SettingsTable& settings, const char* name) {
-    const auto profile = try_parse_json(profile_in(settings));
-    return profile.is_object() ? text_member(profile, name) : "";
+    return text_member(try_parse_json(profile_in(settings)), name);
 }
 
 }  // namespace gavel::auction
