@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "common/base/json_text.h"
+#include "common/base/json_writer.h"
 #include "services/contract/json_reader.h"
 
 namespace gavel {
@@ -28,13 +28,12 @@ std::optional<std::uint64_t> first_difference(const Generations& one, const Gene
 
 void append_generations(std::string& out, const Generations& generations) {
     if (generations.empty()) return;
-    out += R"(,"generations":[)";
+    JSONList list = JSONMembers(out, false).list("generations");
     for (const auto& [index, id] : generations) {
-        out += R"({"index":)" + std::to_string(index) + R"(,"id":)";
-        append_json_string(out, id);
-        out += "},";
+        JSONObject generation = list.object();
+        append_number(generation.begin("index"), index);
+        generation.text("id", id);
     }
-    out.back() = ']';
 }
 
 Generations read_generations(JSONReader& in) {

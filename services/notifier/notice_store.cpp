@@ -8,7 +8,7 @@
 #include "common/base/bytes.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
-#include "common/base/json_text.h"
+#include "common/base/json_writer.h"
 #include "common/base/money.h"
 #include "common/runtime/worker.h"
 #include "services/contract/event.h"
@@ -109,18 +109,14 @@ std::string NoticeRow::json() const {
 }
 
 std::string NoticeRow::winner_json() const {
-    std::string out = R"({"id":)" + std::to_string(number);
-    out += R"(,"auction_id":")" + std::to_string(notice.auction_id) + '"';
-    out += R"(,"winner":)";
-    append_json_string(out, notice.recipient);
-    out += R"(,"amount":)";
-    out += format_decimal({notice.amount.units, Money::Notation::decimal});
-    out += R"(,"time":)";
-    append_json_seconds(out, notice.time_us);
-    out += R"(,"reason":)";
-    append_json_string(out, to_string(notice.reason));
-    out += '}';
-    return out;
+    return written_object([this](JSONObject& winner) {
+        winner.number("id", number);
+        winner.text("auction_id", std::to_string(notice.auction_id));
+        winner.text("winner", notice.recipient);
+        winner.money("amount", {notice.amount.units, Money::Notation::decimal});
+        winner.time("time", notice.time_us);
+        winner.text("reason", to_string(notice.reason));
+    });
 }
 
 std::string NoticeRow::message_id() const {
@@ -131,15 +127,15 @@ std::string NoticeRow::message_id() const {
 std::string NoticeRow::message() const {
     std::string type = to_string(notice.kind);
     std::replace(type.begin(), type.end(), '_', '.');  // "invoice.paid"
-    std::string out = R"({"type":")" + (notice.is_about_invoice() ? type : "auction." + type);
-    out += R"(","timestamp":")";
-    out += utc_text(notice.time_us / 1'000'000, "%Y-%m-%dT%H:%M:%SZ");  // RFC 3339
-    out += R"(","position":)";
-    out += std::to_string(notice.index);
-    out += R"(,"data":{)";
-    append_members(out, notice);
-    out += "}}";
-    return out;
+    return written_object([&](JSONObject& body) {
+        body.text("type", notice.is_about_invoice() ? type : "auction." + type);
+        // RFC 3339
+        body.text("timestamp", utc_text(notice.time_us / 1'000'000, "%Y-%m-%dT%H:%M:%SZ"));
+        append_number(body.begin("position"), notice.index);
+        std::string data;
+        append_members(data, notice);
+        body.object("data").members(data);
+    });
 }
 
 const char* AuctionStandings::schema = R"(
@@ -452,15 +448,13 @@ std::string NoticeStore::read(const NoticeQuery& query) {
         last_id = row.number;
     }
     if (newest) std::reverse(notices.begin(), notices.end());
-    std::string body = R"({"notifications":[)";
-    for (const auto& notice : notices) {
-        if (body.back() != '[') body += ',';
-        body += notice;
-    }
-    body += R"(],"next":)";
-    body += more && !newest ? std::to_string(last_id) : "null";
-    body += '}';
-    return body;
+    return written_object([&](JSONObject& page) {
+        {
+            JSONList list = page.list("notifications");
+            for (const auto& notice : notices) list.next() += notice;
+        }
+        more && !newest ? page.number("next", last_id) : page.null("next");
+    });
 }
 
 }  // namespace gavel::notifier

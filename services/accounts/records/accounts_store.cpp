@@ -4,7 +4,7 @@
 #include <limits>
 
 #include "common/base/json.h"
-#include "common/base/json_text.h"
+#include "common/base/json_writer.h"
 #include "common/http/json_request.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
@@ -72,22 +72,17 @@ ViewFile::Format format() {
     };
 }
 
-void append_audit_row(std::string& out, const Statement& row) {
-    const auto append_text = [&](const char* name, int column) {
-        out += name;
-        append_json_string(out, row.column_bytes(column));
-    };
-    out += R"({"time":)";
-    append_json_seconds(out, row.column_int(1));
+void add_audit_row(JSONList& list, const Statement& row) {
+    JSONObject entry = list.object();
+    entry.time("time", row.column_int(1));
     const std::int64_t account = row.column_int(2);
-    out += R"(,"account":)" + (account == no_account ? "null" : std::to_string(account));
-    append_text(R"(,"address":)", 3);
-    append_text(R"(,"action":)", 4);
-    append_text(R"(,"target":)", 5);
-    out += R"(,"status":)" + std::to_string(row.column_int(6));
-    out += R"(,"count":)" + std::to_string(row.column_int(7));
-    if (!row.column_bytes(8).empty()) (out += R"(,"change":)") += row.column_bytes(8);
-    out += '}';
+    account == no_account ? entry.null("account") : entry.number("account", account);
+    entry.text("address", row.column_bytes(3));
+    entry.text("action", row.column_bytes(4));
+    entry.text("target", row.column_bytes(5));
+    entry.number("status", row.column_int(6));
+    entry.number("count", row.column_int(7));
+    if (!row.column_bytes(8).empty()) entry.begin("change") += row.column_bytes(8);
 }
 
 }  // namespace
@@ -154,18 +149,23 @@ std::string AccountsStore::audit_page(const AuditQuery& query) {
     rows.bind(1, query.before.value_or(std::numeric_limits<std::int64_t>::max()));
     rows.bind(2, query.limit + 1);
     if (query.account) rows.bind(3, *query.account);
-    std::string text = R"({"rows":[)";
-    std::int64_t last = 0;
-    std::uint64_t count = 0;
-    bool has_next = false;
-    while (rows.step()) {
-        has_next = count == query.limit || text.size() >= limits::audit_page_bytes;
-        if (has_next) break;
-        if (count++ > 0) text += ',';
-        append_audit_row(text, rows);
-        last = rows.column_int(0);
+    std::string text;
+    {
+        JSONObject page(text);
+        std::int64_t last = 0;
+        bool has_next = false;
+        {
+            JSONList list = page.list("rows");
+            for (std::uint64_t count = 0; rows.step(); ++count) {
+                has_next = count == query.limit || text.size() >= limits::audit_page_bytes;
+                if (has_next) break;
+                add_audit_row(list, rows);
+                last = rows.column_int(0);
+            }
+        }
+        has_next ? page.number("next", last) : page.null("next");
     }
-    return text + R"(],"next":)" + (has_next ? std::to_string(last) : "null") + '}';
+    return text;
 }
 
 // A machine whose file was replaced has lower numbers than the asker knows.

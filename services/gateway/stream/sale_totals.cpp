@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/json.h"
+#include "common/base/json_writer.h"
 #include "services/contract/input.h"
 
 namespace gavel::gateway {
@@ -15,18 +16,15 @@ std::optional<SaleTotals> totals_in(const ServiceResult& result) {
     const auto sale = answer.find("sale");
     if (sale == answer.end()) return std::nullopt;
     SaleTotals totals;
+    JSONMembers members(totals.members);
     // During an upgrade, the auction service may not send all of these members.
-    for (const std::string name : {"id", "state", "lot_count", "open_lots", "live_lots", "on_block",
-                                   "total", "item_count", "items_total"}) {
+    for (const char* name : {"id", "state", "lot_count", "open_lots", "live_lots", "on_block",
+                             "total", "item_count", "items_total"}) {
         const auto value = sale->find(name);
-        if (value == sale->end()) continue;
-        if (!totals.members.empty()) totals.members += ',';
-        totals.members += '"' + name + "\":" + json_text(*value);
-        if (name == "on_block" && value->is_string()) {
-            totals.on_block = parse_id(value->get<std::string>()).value_or(0);
-        }
+        if (value != sale->end()) members.begin(name) += json_text(*value);
     }
     if (totals.members.empty()) return std::nullopt;
+    totals.on_block = parse_id(text_member(*sale, "on_block")).value_or(0);
     return totals;
 }
 
