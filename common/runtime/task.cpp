@@ -1,7 +1,5 @@
 #include "common/runtime/task.h"
 
-#include <algorithm>
-
 #include "common/runtime/worker.h"
 
 namespace gavel {
@@ -134,10 +132,6 @@ Task<> pause_ms(Scheduler& loop, std::int64_t delay_ms) {
 
 Task<> next_turn(Scheduler& loop) {
     return task_from([&](const Completion<>& done) { loop.post(done); });
-}
-
-Task<> Backoff::pause() {
-    return pause_ms(loop_, std::exchange(next_ms_, std::min(2 * next_ms_, max_ms_)));
 }
 
 void run_and_end(Executor& thread, Scheduler& loop, std::shared_ptr<TaskState> state,

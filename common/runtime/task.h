@@ -220,23 +220,6 @@ Task<> pause_ms(Scheduler& loop, std::int64_t delay_ms);
 // Ends after everything that was posted before it.
 Task<> next_turn(Scheduler& loop);
 
-// The pauses between the tries of a step. Each is twice as long as the one before, up to `max_ms`.
-// A coroutine makes one Backoff before its loop, and awaits pause() after each try that has failed:
-//
-//     if (!is_stored) co_await backoff.pause();
-class Backoff {
-  public:
-    Backoff(Scheduler& loop, std::int64_t first_ms, std::int64_t max_ms)
-        : loop_(loop), next_ms_(first_ms), max_ms_(max_ms) {}
-
-    Task<> pause();
-
-  private:
-    Scheduler& loop_;
-    std::int64_t next_ms_;
-    const std::int64_t max_ms_;
-};
-
 // Thrown by the task of run_on() if the thread's queue is full. The work has not run.
 struct ThreadBusy : std::runtime_error {
     ThreadBusy() : std::runtime_error("too many tasks wait for the thread") {}

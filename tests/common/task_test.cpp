@@ -51,15 +51,6 @@ struct Steps {
         co_return sum;
     }
     Task<> fail_after_answer() { co_await ask_positive(); }
-    Task<int> try_five_times() {
-        Backoff backoff(loop, 100, 300);
-        const std::int64_t began_us = loop.now_us();
-        while (true) {
-            notes.push_back(std::to_string((loop.now_us() - began_us) / 1'000));
-            if (notes.size() == 5) co_return 0;
-            co_await backoff.pause();
-        }
-    }
     Task<> pause_and_note() {
         co_await pause_ms(loop, 1'000);
         notes.emplace_back("awake");
@@ -166,12 +157,6 @@ TEST_CASE_FIXTURE(Steps, "a pause ends at its time, unless its task was destroye
     CHECK(notes.empty());
     loop.advance_ms(1);
     CHECK(notes == Notes{"awake"});
-}
-
-TEST_CASE_FIXTURE(Steps, "the pauses between tries double up to their limit") {
-    const Task<int> tries = try_five_times();
-    loop.advance_ms(10'000);
-    CHECK(notes == Notes{"0", "100", "300", "600", "900"});
 }
 
 TEST_CASE_FIXTURE(Steps, "work on a thread passes its result or its exception to the loop") {
