@@ -34,9 +34,9 @@ RefreshTokenKeeper::RefreshTokenKeeper(Host& host, Directory& directory,
       token_(std::move(token)),
       sealer_(host, {token_->first()}, "refresh token"),
       setting_name_(setting_name_of(*token_)) {
-    token_->on_replaced([&loop = host.loop(), task = lifetime_.guard([this] { synchronize(); })] {
-        loop.post(task);
-    });
+    // The token is replaced on the thread that sends mails.
+    const Runnable on_loop = lifetime_.guard([this] { synchronize(); });
+    token_->on_replaced([&loop = host.loop(), on_loop] { loop.post(on_loop); });
 }
 
 void RefreshTokenKeeper::synchronize() {

@@ -81,25 +81,23 @@ ServiceResult ask(const ServiceURL& url, ClusterAccess& access, const std::strin
                   FileWriter* file, const char* method = "GET") {
     LinuxHost host(access.tls);
     AuthenticatedServiceClient client(host.connect(url), access.secret);
+    ServiceRequest request;
+    request.method = method;
+    request.target = target;
+    request.request_id = make_request_id();
+    request.timeout_ms = answer_timeout_ms;
+    request.takes_stream = file != nullptr;
     ServiceResult result;
     std::exception_ptr error;
-    const auto take = [&](ServiceResult answered) {
+    const auto finish = [&](bool is_complete) {
+        if (!is_complete) result.failure = ServiceFailure::lost;
+        host.event_loop().stop();
+    };
+    client.send(std::move(request), [&](ServiceResult answered) {
         result = std::move(answered);
         const auto start = std::exchange(result.response.stream, nullptr);
-        if (!start) return host.event_loop().stop();
-        start(std::make_shared<FileSink>(host.loop(), *file, error, [&](bool is_complete) {
-            if (!is_complete) result.failure = ServiceFailure::lost;
-            host.event_loop().stop();
-        }));
-    };
-    host.loop().post([&] {
-        ServiceRequest request;
-        request.method = method;
-        request.target = target;
-        request.request_id = make_request_id();
-        request.timeout_ms = answer_timeout_ms;
-        request.takes_stream = file != nullptr;
-        client.send(std::move(request), take);
+        if (!start) return finish(true);
+        start(std::make_shared<FileSink>(host.loop(), *file, error, finish));
     });
     host.event_loop().run();
     if (error) std::rethrow_exception(error);

@@ -84,7 +84,8 @@ class GoAuctionList {
             items_.emplace_back(auction->id(), auction->current());
     }
 
-    Piece append_piece(std::string& out) {
+    // Appends the next piece.
+    Piece operator()(std::string& out) {
         if (life_.expired()) return Piece::lost;
         for (std::size_t count = 0; next_ < items_.size(); ++next_, ++count) {
             if (count == limits::go_piece_auctions || out.size() >= limits::response_piece_bytes)
@@ -195,10 +196,7 @@ void GoDialectHandler::close(const JSONRequest& request, const Responder& respon
 
 void GoDialectHandler::list(const Responder& respond) {
     view_.when_reached(writes_.acknowledged_index(), respond, [this, respond] {
-        respond(response_in_pieces(scheduler_, "application/json",
-                                   [all = GoAuctionList(view_)](std::string& out) mutable {
-                                       return all.append_piece(out);
-                                   }));
+        respond(response_in_pieces(scheduler_, "application/json", GoAuctionList(view_)));
     });
 }
 

@@ -171,8 +171,16 @@ class FirstPosition : public StreamSink {
     std::string text_;
 };
 
-// Serves one GetHistory request. It is kept alive by the task of answer(), and then by the
-// callbacks of the client's sink and by its pending requests to the history service.
+// Ends when the reader has taken all that was written.
+Task<> drained(const std::weak_ptr<StreamSink>& reader) {
+    return task_from([sink = reader.lock()](const Completion<>& done) {
+        if (sink == nullptr || sink->queued_bytes() == 0) return done();
+        sink->on_drain(done);
+    });
+}
+
+// Serves one GetHistory request. It is kept alive by the task of answer(), then by the response,
+// and then by the task of write_pages().
 class GoHistory : public std::enable_shared_from_this<GoHistory> {
   public:
     GoHistory(Scheduler& scheduler, ServiceClient& history, ServiceRequest all_events)
@@ -216,35 +224,40 @@ class GoHistory : public std::enable_shared_from_this<GoHistory> {
         Response response;
         response.has_end = true;
         response.stream = [self = shared_from_this()](const std::shared_ptr<StreamSink>& sink) {
-            self->sink_ = sink;
-            sink->on_close([self] { self->sink_.reset(); });
-            sink->on_drain([self] { self->read_on(); });
-            self->read_on();
+            self->start_writing(sink);
         };
         return response;
     }
 
-    void read_on() {
-        const auto sink = sink_.lock();
-        if (sink == nullptr || sink->queued_bytes() > 0 || std::exchange(is_reading_, true)) return;
-        scheduler_.post([self = shared_from_this()] { self->read_page(); });
+    // The sink owns the task, which therefore ends when the client disconnects.
+    void start_writing(const std::shared_ptr<StreamSink>& sink) {
+        const auto tasks = std::make_shared<Tasks>();
+        tasks->add(write_pages(sink));
+        sink->on_close([tasks] { tasks->clear(); });
     }
 
-    void read_page() {
-        pass_on(history_, history_name, page_request(),
-                [self = shared_from_this()](const Response& answer) { self->write_page(answer); });
+    Task<> write_pages(std::weak_ptr<StreamSink> reader) {
+        const auto self = shared_from_this();
+        for (bool has_more = true; has_more;) {
+            co_await drained(reader);
+            co_await next_turn(scheduler_);  // other requests get a turn between the pages
+            const Response answer = co_await pass_on(history_, history_name, page_request());
+            const auto sink = reader.lock();
+            has_more = sink != nullptr && write_page(answer, *sink);
+        }
     }
 
-    void write_page(const Response& answer) {
-        const auto sink = sink_.lock();
-        if (sink == nullptr) return;
+    // Returns false when it has closed the sink.
+    bool write_page(const Response& answer, StreamSink& sink) {
         const auto page = answer.status == 200 ? read_stored_page(answer.body) : std::nullopt;
-        if (!page) return sink->close(true);
+        if (!page) {
+            sink.close(true);
+            return false;
+        }
         const bool is_complete = add_page(*page);
-        sink->write(std::make_shared<const std::string>(text_.take()));
-        if (is_complete) return sink->close();
-        is_reading_ = false;
-        read_on();
+        sink.write(std::make_shared<const std::string>(text_.take()));
+        if (is_complete) sink.close();
+        return !is_complete;
     }
 
     // Returns true after the last page of the second half. The second half is limited to as many
@@ -270,12 +283,10 @@ class GoHistory : public std::enable_shared_from_this<GoHistory> {
     ServiceClient& history_;
     const ServiceRequest all_events_;
     GoHistoryText text_;
-    std::weak_ptr<StreamSink> sink_;
     std::uint64_t start_ = 0;  // the position before the first event
     std::uint64_t after_ = 0;  // the position of the last event in this half
     std::size_t left_ = limits::max_history_response_events;  // events still allowed in this half
     bool is_second_half_ = false;
-    bool is_reading_ = false;
 };
 
 }  // namespace

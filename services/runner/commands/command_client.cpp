@@ -39,12 +39,10 @@ ServiceResult CommandClient::send_once(const ServiceRequest& request) const {
     LinuxHost host(*tls_);
     const auto client = host.connect(url_);
     ServiceResult result;
-    host.loop().post([&] {
-        client->send(request, [&](ServiceResult answered) {
-            result = std::move(answered);
-            result.response.stream = nullptr;  // it must not outlive the loop
-            host.event_loop().stop();
-        });
+    client->send(request, [&](ServiceResult answered) {
+        result = std::move(answered);
+        result.response.stream = nullptr;  // it must not outlive the loop
+        host.event_loop().stop();
     });
     host.event_loop().run();
     return result;
