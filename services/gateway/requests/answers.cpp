@@ -5,10 +5,12 @@
 
 #include "common/http/caller.h"
 #include "common/http/client/forwarding.h"
+#include "common/logging/logging.h"
 
 namespace gavel::gateway {
 
 Response unreadable_answer() {
+    service_logger("gateway")->warn("a request failed: {}", unreadable_message);
     return JSONResponse::error(502, unreadable_message);
 }
 

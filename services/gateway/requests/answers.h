@@ -14,10 +14,11 @@ namespace gavel::gateway {
 
 // The text of the 502 for an answer that is not the expected JSON.
 inline constexpr const char* unreadable_message = "a service gave an answer that cannot be read";
+// Logs a warning, and returns that 502.
 Response unreadable_answer();
 
-// Like object_of(), which throws any answer but 2xx. It also makes the response to `request` name
-// the account that the answer names, so that the port and the audit log learn who has called.
+// Like object_of(), but first copies the account headers of the service's answer to the response of
+// `request`, where the port and the audit log read them.
 nlohmann::json object_for(const JSONRequest& request, Response answer);
 
 // Copies the headers for the ports from a service's answer: account_header and unlimited_header.
