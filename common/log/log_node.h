@@ -9,6 +9,7 @@
 
 #include "common/log/command_log.h"
 #include "common/metrics/metrics_page.h"
+#include "common/runtime/task.h"
 
 namespace gavel {
 
@@ -57,6 +58,10 @@ class LogNode {
     bool leads() { return log() != nullptr && log()->is_owner(); }
     // No other node has the log.
     bool is_alone() { return log() != nullptr && log()->is_only_copy(); }
+    // CommandLog::confirm() as a task. REQUIRES: the node has a log.
+    Task<bool> confirm() {
+        return task_from<bool>([this](const Completion<bool>& done) { log()->confirm(done); });
+    }
     // Why the node has no log yet; "" when it has one.
     virtual std::string waits_for() const = 0;
 

@@ -92,8 +92,7 @@ void BackupHandler::append_to(MetricsPage& page) const {
 
 Task<std::uint64_t> BackupHandler::catch_up() {
     if (node_.log() == nullptr) throw HTTPError(503, node_.waits_for());
-    const auto confirm = [this](const Completion<bool>& done) { node_.log()->confirm(done); };
-    const bool is_confirmed = co_await task_from<bool>(confirm);
+    const bool is_confirmed = co_await node_.confirm();
     if (!is_confirmed) {
         throw HTTPError(503,
                         "no majority confirmed in time that this node has all entries, try again",
@@ -109,8 +108,7 @@ Task<Response> BackupHandler::on_disk(std::function<Response()> read) {
     if (disk_ == nullptr) disk_ = host_.make_thread("backup", {.background = true});
     const BlockingReads reads{host_.loop(), *disk_, "auction_service", "the log",
                               "too many backups are running, try again"};
-    return task_from<Response>(
-        [&](const Completion<Response>& done) { reads.answer(Responder(done), std::move(read)); });
+    return response_of([&](const Responder& respond) { reads.answer(respond, std::move(read)); });
 }
 
 Task<Response> BackupHandler::send_log(JSONRequest request) {

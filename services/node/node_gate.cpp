@@ -176,8 +176,7 @@ Task<> NodeGate::confirm_refusal(Response refusal, Responder respond, std::uint6
 }
 
 Task<bool> NodeGate::confirm(Responder respond) const {
-    const auto ask = [this](const Completion<bool>& done) { node_.log()->confirm(done); };
-    const bool is_confirmed = co_await task_from<bool>(ask);
+    const bool is_confirmed = co_await node_.confirm();
     if (is_confirmed) co_return true;
     with_leader_header(respond)(
         JSONResponse::unavailable("no majority confirmed the read in time, try again"));

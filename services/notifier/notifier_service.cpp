@@ -238,8 +238,8 @@ void NotifierService::count_pending() {
 
 Task<Response> NotifierService::answer_from_disk(const JSONRequest& request,
                                                  std::function<Response()> work) {
-    return task_from<Response>(
-        [&](const auto& done) { reads_.answer(request, Responder(done), std::move(work)); });
+    return response_of(
+        [&](const Responder& respond) { reads_.answer(request, respond, std::move(work)); });
 }
 
 Task<Response> NotifierService::get_notifications(const JSONRequest& request) {
