@@ -121,7 +121,7 @@ int serve(const Environment& environment, bool is_at_terminal, bool& has_started
             process->shut_down();
         });
         write_logs_regularly();
-        return_free_memory_regularly(host.event_loop());
+        const Task<> returning_memory = return_free_memory_regularly(&host.event_loop());
         ProcessSetup setup{environment, [&] {
                                if (restarts || process->is_stopping()) return;
                                restarts = true;

@@ -40,23 +40,24 @@ RefreshTokenKeeper::RefreshTokenKeeper(Host& host, Directory& directory,
 }
 
 void RefreshTokenKeeper::synchronize() {
-    runs_again_ = std::exchange(is_busy_, true);
-    if (!runs_again_) tasks_.add(run());
+    runs_again_ = is_busy_;
+    if (is_busy_) return;
+    tasks_.clear();  // ends the pause
+    tasks_.add(run());
 }
 
 Task<> RefreshTokenKeeper::run() {
-    std::int64_t delay_ms = 0;
-    do {
+    while (true) {
+        is_busy_ = true;
+        std::int64_t delay_ms = token_read_interval_ms;
         try {
             co_await replace_older();
-            delay_ms = token_read_interval_ms;
         } catch (const std::exception&) {
             delay_ms = token_retry_ms;
         }
-    } while (std::exchange(runs_again_, false));
-    is_busy_ = false;
-    host_.loop().cancel(timer_);
-    timer_ = host_.loop().call_after_ms(delay_ms, [this] { synchronize(); });
+        is_busy_ = false;
+        if (!std::exchange(runs_again_, false)) co_await pause_ms(host_.loop(), delay_ms);
+    }
 }
 
 // If another machine overwrites the setting with an older token, the next synchronize() repairs it.

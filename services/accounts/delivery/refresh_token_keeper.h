@@ -25,7 +25,6 @@ namespace gavel::accounts {
 class RefreshTokenKeeper {
   public:
     RefreshTokenKeeper(Host& host, Directory& directory, std::shared_ptr<RefreshToken> token);
-    ~RefreshTokenKeeper() { host_.loop().cancel(timer_); }
     RefreshTokenKeeper(const RefreshTokenKeeper&) = delete;
     RefreshTokenKeeper& operator=(const RefreshTokenKeeper&) = delete;
 
@@ -36,7 +35,7 @@ class RefreshTokenKeeper {
     bool is_ready() const { return is_ready_; }
 
   private:
-    // Repeats replace_older() while runs_again_, and then sets the timer.
+    // Repeats replace_older() without end.
     Task<> run();
     Task<> replace_older();
     RefreshToken::Version stored_in(const nlohmann::json& settings) const;
@@ -50,7 +49,6 @@ class RefreshTokenKeeper {
     bool is_busy_ = false;
     bool runs_again_ = false;         // the token was replaced while it was busy
     std::int64_t paid_until_us_ = 0;  // rate limit, in loop time: each write adds an hour
-    TimerId timer_;
     Lifetime lifetime_;  // for the token's callback, which the mail thread posts to the loop
     Tasks tasks_;
 };

@@ -127,20 +127,17 @@ std::optional<AccountNumber> People::owner_of(const std::string& identity) {
 // ---- Writing -----------------------------------------------------------------------------------
 
 Task<AccountNumber> People::change(Change change) {
+    if (waiting_.size() >= limits::max_waiting_people) {
+        throw try_again("too many people are being changed");
+    }
     using Result = std::pair<std::optional<HTTPError>, AccountNumber>;
-    Task<Result> changed =
-        task_from<Result>([&](const auto& done) { this->change(std::move(change), done); });
+    Task<Result> changed = task_from<Result>([&](const auto& done) {
+        waiting_.push_back({std::move(change), done});
+        write_next();
+    });
     const Result result = co_await changed;
     if (result.first) throw HTTPError(*result.first);
     co_return result.second;
-}
-
-void People::change(Change change, Done done) {
-    if (waiting_.size() >= limits::max_waiting_people) {
-        return done(try_again("too many people are being changed"), house_account);
-    }
-    waiting_.push_back({std::move(change), std::move(done)});
-    write_next();
 }
 
 Task<> People::keep_reporting_nameless() {

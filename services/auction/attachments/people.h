@@ -72,10 +72,9 @@ class People {
     // REQUIRES: is_complete()
     std::optional<AccountNumber> owner_of(const std::string& identity);
 
-    // The result is the changed or new account. Throws HTTPError.
+    // The result is the changed or new account. Throws HTTPError. The change goes on if the task is
+    // destroyed.
     Task<AccountNumber> change(Change change);
-    // The same for a caller that makes many changes at once.
-    void change(Change change, Done done);
 
   private:
     struct Waiting {

@@ -12,6 +12,12 @@
 #include "services/contract/limits.h"
 
 namespace gavel::gateway {
+namespace {
+
+constexpr const char* catching_up_message = "the gateway is catching up, try again";
+
+}  // namespace
+
 void AuctionsView::apply(FeedPage page, std::function<void(bool)> done) {
     generations_ = std::move(page.generations);
     for (const auto& event : page.events) apply(event);
@@ -80,8 +86,15 @@ void AuctionsView::when_reached(std::uint64_t index, const Responder& respond,
     if (caught_up_ && index <= index_) return read();
     waiting_.add(index, limits::read_wait_ms, [respond, read = std::move(read)](bool reached) {
         if (reached) return read();
-        respond(JSONResponse::unavailable("the gateway is catching up, try again"));
+        respond(JSONResponse::unavailable(catching_up_message));
     });
+}
+
+Task<> AuctionsView::reach(std::uint64_t index) {
+    if (caught_up_ && index <= index_) co_return;
+    const auto wait = [&](const auto& done) { waiting_.add(index, limits::read_wait_ms, done); };
+    const bool has_reached = co_await task_from<bool>(wait);
+    if (!has_reached) throw HTTPError(JSONResponse::unavailable(catching_up_message));
 }
 
 const AuctionDocument* AuctionsView::find(std::uint64_t auction_id) const {

@@ -15,6 +15,7 @@
 #include "common/http/json_request.h"
 #include "common/http/response.h"
 #include "common/runtime/scheduler.h"
+#include "common/runtime/task.h"
 #include "services/contract/auction_document.h"
 #include "services/contract/feed_follower.h"
 #include "services/contract/input.h"
@@ -63,6 +64,8 @@ class AuctionsView : public FeedView {
     // Calls `read` once the view has caught up and reached the index. Responds with 503 after
     // limits::read_wait_ms.
     void when_reached(std::uint64_t index, const Responder& respond, std::function<void()> read);
+    // The same for a coroutine. Throws that 503.
+    Task<> reach(std::uint64_t index);
 
     struct Entry {
         AuctionDocument document;

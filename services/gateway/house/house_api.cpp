@@ -46,24 +46,18 @@ constexpr const char* documentation_policy =
 
 }  // namespace
 
-void HouseAPI::read_profile(const JSONRequest& request, const Responder& respond) {
-    parts_.view.when_reached(parts_.writes.acknowledged_index(), respond, [this, request, respond] {
-        const std::uint64_t index = parts_.view.settings_index();
-        const House current{parts_.view.log_part_at(index), index, ""};
-        if (house_.log_id == current.log_id && house_.settings_index == index) {
-            return respond(house_answer(request.headers(), house_.json));
-        }
-        tasks_.add(fetch_profile(request, respond, current));
-    });
-}
-
-Task<> HouseAPI::fetch_profile(JSONRequest request, Responder respond, House house) {
-    Response answer = co_await pass_on(parts_.auctions, "auction service",
-                                       forwarded(request, "/house?level=linearizable", ""));
-    if (answer.status != 200) co_return respond(std::move(answer));
-    house.json = std::move(answer.body);
-    house_ = std::move(house);
-    respond(house_answer(request.headers(), house_.json));
+Task<Response> HouseAPI::read_profile(JSONRequest request) {
+    co_await parts_.view.reach(parts_.writes.acknowledged_index());
+    const std::uint64_t index = parts_.view.settings_index();
+    House current{parts_.view.log_part_at(index), index, ""};
+    if (house_.log_id != current.log_id || house_.settings_index != index) {
+        Response answer = co_await pass_on(parts_.auctions, "auction service",
+                                           forwarded(request, "/house?level=linearizable", ""));
+        if (answer.status != 200) co_return answer;
+        current.json = std::move(answer.body);
+        house_ = std::move(current);
+    }
+    co_return house_answer(request.headers(), house_.json);
 }
 
 // The link in each QR code begins with the dashboard's URL, so a caller cannot create a code that

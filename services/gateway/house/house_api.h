@@ -40,7 +40,7 @@ class HouseAPI {
 
     explicit HouseAPI(Parts parts) : parts_(std::move(parts)) {}
 
-    void read_profile(const JSONRequest& request, const Responder& respond);
+    Task<Response> read_profile(JSONRequest request);
     Response read_codes(const JSONRequest& request);
 
     Task<Response> read_cluster(JSONRequest request);
@@ -60,7 +60,6 @@ class HouseAPI {
         std::string json;
     };
 
-    Task<> fetch_profile(JSONRequest request, Responder respond, House house);
     HealthWatch::Reader reader_of_health(const std::optional<Digest>& credential,
                                          const std::optional<CallerAccount>& caller,
                                          const Verdict& verdict);
@@ -69,7 +68,6 @@ class HouseAPI {
     // The time at which each credential of the staff was last checked for a read of the verdict.
     std::map<Digest, std::int64_t> staff_;
     House house_;
-    Tasks tasks_;
 };
 
 }  // namespace gavel::gateway

@@ -236,7 +236,7 @@ class PeopleHandler : public JSONRequestHandler {
         co_return co_await submit(corrected);
     }
 
-    void add_older(const JSONRequest& request, const Responder& respond) {
+    Task<Response> add_older(JSONRequest request) {
         std::vector<People::Change> changes;
         const json older = object_in(request.object(), "people");
         for (const auto& [number, person] : older.items()) {
@@ -247,13 +247,12 @@ class PeopleHandler : public JSONRequestHandler {
             changes.push_back({.account = account, .patch = person, .is_older = true});
         }
         if (changes.empty()) changes.push_back({.patch = {}, .ends_upgrade = true});
-        const auto open = std::make_shared<std::size_t>(changes.size());
-        for (People::Change& one : changes) {
-            people_.change(std::move(one), [respond, open](const auto& refusal, AccountNumber) {
-                if (refusal) return respond(JSONResponse::error(*refusal));
-                if (--*open == 0) respond(no_content());
-            });
-        }
+        // All changes are queued at once, so that they share entries of the log.
+        std::vector<Task<AccountNumber>> queued;
+        queued.reserve(changes.size());
+        for (People::Change& one : changes) queued.push_back(people_.change(std::move(one)));
+        for (const Task<AccountNumber>& one : queued) co_await one;
+        co_return no_content();
     }
 
     Task<Response> await_erasure(JSONRequest request) {
