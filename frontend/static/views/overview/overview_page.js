@@ -30,8 +30,9 @@ export class OverviewPage {
   #bids;
   #status;
   #columns;
+  // Dismissing a notice can end after the view has closed, and draw() starts loaders.
   /** @type {SetupWatch} */
-  #setup = new SetupWatch(() => this.draw(), SETUP_NOTICES_POLL_MS);
+  #setup = new SetupWatch(() => { if (!this.root.hidden) this.draw(); }, SETUP_NOTICES_POLL_MS);
   #notices = new SetupNotices(this.#setup);
   #steps = new NextSteps(() => this.draw());
   #services = new Services(() => this.draw());
