@@ -18,17 +18,15 @@ gavel_library(gavel_contract FULL FOLDER contract
         gavel_formats)
 
 gavel_library(gavel_auction_rules NORMAL FOLDER auction/rules auction/rules/live LINKS gavel_base)
-block()
-  set(sources_in_a_unit 7)  # the book changes often, and its sources are the slowest to compile
-  gavel_compile_alone(auction/book/format/record.cpp)
-  gavel_library(gavel_auction_book NORMAL
-    FOLDER auction/book auction/book/sale auction/book/sums auction/book/format auction/book/tables
-           auction/book/keys auction/book/guests auction/book/journal auction/book/billing
-           auction/book/billing/orders auction/book/billing/gift_receipts auction/book/billing/found
-           auction/book/billing/invoices auction/book/billing/cards auction/book/decisions
-           auction/book/persons auction/book/merging auction/book/snapshot auction/book/invariants
-    LINKS gavel_auction_rules gavel_contract)
-endblock()
+# In a unit with others, these would need more memory than the scripts allow for one compiler.
+gavel_compile_alone(auction/book/format/record.cpp auction/book/snapshot/snapshot.cpp)
+gavel_library(gavel_auction_book NORMAL
+  FOLDER auction/book auction/book/sale auction/book/sums auction/book/format auction/book/tables
+         auction/book/keys auction/book/guests auction/book/journal auction/book/billing
+         auction/book/billing/orders auction/book/billing/gift_receipts auction/book/billing/found
+         auction/book/billing/invoices auction/book/billing/cards auction/book/decisions
+         auction/book/persons auction/book/merging auction/book/snapshot auction/book/invariants
+  LINKS gavel_auction_rules gavel_contract)
 gavel_library(gavel_auction_json MIXED FOLDER auction/json LINKS gavel_auction_book)
 gavel_library(gavel_auction_proofs LIGHT FOLDER auction/proofs LINKS gavel_auction_json)
 gavel_library(gavel_auction_house NORMAL FOLDER auction/house
