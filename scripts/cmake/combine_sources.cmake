@@ -2,6 +2,8 @@
 # (docs/development.md). A unit includes them by their paths in the tree, so that the compiler's cache
 # serves every clone; CMAKE_UNITY_BUILD has absolute paths.
 set(sources_in_a_unit 16)
+# A unit costs seconds however small it is, so the last one takes a small rest.
+set(sources_in_the_last_unit 24)
 
 # Before a target: leaves out files whose local names collide with those of others, or that are slow.
 macro(gavel_compile_alone)
@@ -29,7 +31,11 @@ function(gavel_combine_sources result target)
   endforeach()
   set(number 0)
   while(paths)
-    list(SUBLIST paths 0 ${sources_in_a_unit} batch)
+    set(batch ${paths})
+    list(LENGTH paths left)
+    if(left GREATER sources_in_the_last_unit)
+      list(SUBLIST paths 0 ${sources_in_a_unit} batch)
+    endif()
     list(REMOVE_ITEM paths ${batch})
     set(unit ${CMAKE_CURRENT_BINARY_DIR}/${target}_${number}.cpp)
     gavel_write_includes(${unit} ${batch})

@@ -1,6 +1,6 @@
 # Precompiled headers, for clang. They form one chain of layers: the headers of other libraries
-# (precompiled.h), then those of HTTP, the book and the house. A target uses the last layer among the
-# libraries that it links. g++ builds without them, and so finds missing includes.
+# (precompiled.h), then those of HTTP, the book, the house and the settings. A target uses the last layer
+# among the libraries that it links. g++ builds without them, and so finds missing includes.
 #
 # CMake's target_precompile_headers() has no layers. It also has absolute paths, so two clones would share
 # nothing in the compiler's cache.
@@ -50,10 +50,12 @@ gavel_add_layer(1 common/http/client/service_client.h common/http/json_request_h
   common/runtime/lifetime.h common/runtime/scheduler.h)
 gavel_add_layer(2 services/auction/book/action_traits.h services/auction/book/auction_book.h)
 gavel_add_layer(3 services/auction/house/auction_house.h)
+gavel_add_layer(4 services/settings/settings.h)
 # The first library that uses each layer.
 set(layer_of_gavel_http_client 1)
 set(layer_of_gavel_auction_book 2)
 set(layer_of_gavel_auction_house 3)
+set(layer_of_gavel_settings 4)
 
 # Call it when the target has its links. `level` is O0 or O2.
 function(gavel_use_precompiled target level)
