@@ -559,8 +559,10 @@ class TheTree(unittest.TestCase):
     def test_no_raw_new(self) -> None:
         self.obeys(no_raw_new)
 
-    def test_coroutines_keep_their_rules(self) -> None:
+    def test_coroutines_await_plain_calls(self) -> None:
         self.obeys(awaits_plain_calls)
+
+    def test_coroutines_take_values(self) -> None:
         self.obeys(coroutines_take_values)
 
     def test_unit_tests_do_not_sleep(self) -> None:
