@@ -35,7 +35,7 @@ RefreshTokenKeeper::RefreshTokenKeeper(Host& host, Directory& directory,
       sealer_(host, {token_->first()}, "refresh token"),
       setting_name_(setting_name_of(*token_)) {
     // The token is replaced on the thread that sends mails.
-    const Runnable on_loop = lifetime_.guard([this] { synchronize(); });
+    auto on_loop = lifetime_.guard([this] { synchronize(); });
     token_->on_replaced([&loop = host.loop(), on_loop] { loop.post(on_loop); });
 }
 
