@@ -42,6 +42,11 @@ if(GAVEL_SYSTEM_EXECUTABLE)
   set(tested_gavel ${GAVEL_SYSTEM_EXECUTABLE})
 endif()
 
+set(system_test_seconds 400)  # ends a system test that hangs; the longest take 140 s on a busy machine
+if(GAVEL_SANITIZE)
+  set(system_test_seconds 900)
+endif()
+
 # A test that installs the npm packages of this folder, at its first run and after a change. Tests that need
 # them have it as their fixture.
 function(gavel_npm_packages name label)

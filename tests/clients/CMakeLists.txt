@@ -9,5 +9,5 @@ gavel_test(system_cards COMMAND ${NODE_PROGRAM} --test cards.test.mjs
 gavel_test(system_saved_cards COMMAND ${NODE_PROGRAM} --test saved_cards.test.mjs
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(system_clients system_cards system_saved_cards
-  PROPERTIES LABELS system TIMEOUT 300 SKIP_RETURN_CODE 77
+  PROPERTIES LABELS system TIMEOUT ${system_test_seconds} SKIP_RETURN_CODE 77
   FIXTURES_REQUIRED client_packages ENVIRONMENT "GAVEL_BIN=${tested_gavel}")

@@ -2,11 +2,6 @@
 # GAVEL_BIN=build/release/gavel python3 tests/system/api/test_contract.py
 # GAVEL_TEST_SLOW multiplies every time limit, GAVEL_TEST_SEED repeats a failure.
 
-set(timeout_seconds 400)  # ends a test that hangs; the longest take 140 s on a busy machine
-if(GAVEL_SANITIZE)
-  set(timeout_seconds 900)
-endif()
-
 # The thread sanitizer runs these (scripts/test). Together they use every kind of thread: storage, webhook
 # calls, backups, and the links and snapshots of Raft nodes. Two cases of raft_crashes are enough for that.
 set(concurrent_tests crash webhooks off_site raft_crashes)
@@ -36,7 +31,7 @@ function(gavel_system_test name)
   cmake_parse_arguments(ARG "" "SUFFIX" "CASES;ENVIRONMENT" ${ARGN})
   set(test system_${name}${ARG_SUFFIX})
   gavel_test(${test} COMMAND ${Python3_EXECUTABLE} ${file_of_${name}} ${ARG_CASES})
-  set_tests_properties(${test} PROPERTIES LABELS system TIMEOUT ${timeout_seconds})
+  set_tests_properties(${test} PROPERTIES LABELS system TIMEOUT ${system_test_seconds})
   set_property(TEST ${test} PROPERTY ENVIRONMENT GAVEL_BIN=${tested_gavel} ${ARG_ENVIRONMENT})
 endfunction()
 
