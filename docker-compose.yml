@@ -69,6 +69,7 @@ x-log: &log
 
 x-raft: &raft
   <<: *log
+  RAFT_FAST_FAILOVER: ${RAFT_FAST_FAILOVER:-}
   RAFT_PEERS: 1=http://raft_node_1:9001,2=http://raft_node_2:9001,3=http://raft_node_3:9001,4=http://raft_node_4:9001,5=http://raft_node_5:9001
 
 x-backups: &backups

@@ -8,6 +8,16 @@
 // transfer, thesis 3.10.
 
 namespace gavel::raft {
+namespace {
+
+// After so many pre-votes for one suspicion, only the election timeout starts another.
+constexpr std::uint32_t max_early_campaigns = 5;
+// How long a node lets an election proceed before it takes its turn. Votes are written to disk, so
+// they take longer than pre-votes.
+constexpr std::uint32_t turns_for_pre_votes = 2;
+constexpr std::uint32_t turns_for_votes = 10;
+
+}  // namespace
 
 // Random timeouts make split votes rare (paper 5.2).
 void RaftCore::reset_election_timer() {
@@ -32,6 +42,40 @@ void RaftCore::campaign() {
     if (!is_leader() && may_campaign()) start_pre_vote();
 }
 
+// Handles a message from the leader of the current term.
+void RaftCore::follow(NodeId leader) {
+    if (role_ != Role::follower) become_follower(hard_state_.term, leader);
+    leader_ = leader;
+    suspicion_.reset();
+    reset_election_timer();
+}
+
+// All followers notice a crash at the same moment. They campaign in the order of their ids, because
+// simultaneous candidates would split the vote.
+void RaftCore::suspect_leader(NodeId leader) {
+    if (role_ != Role::follower || leader_ == no_node || leader_ != leader) return;
+    leader_ = no_node;
+    if (!may_campaign()) return;
+    const auto ahead = std::count_if(voters_.begin(), voters_.end(), [&](NodeId voter) {
+        return voter != leader && voter < config_.id;
+    });
+    suspicion_ = Suspicion{static_cast<std::uint32_t>(ahead) + 1, 0};
+}
+
+// A node tries again after all others have had their turns: they may have noticed the crash later,
+// and a node with a shorter log cannot win.
+void RaftCore::pass_turn() {
+    if (!suspicion_ || --suspicion_->turns_left > 0) return;
+    const auto attempts = ++suspicion_->attempts;
+    suspicion_->turns_left = attempts * static_cast<std::uint32_t>(voters_.size());
+    if (attempts == max_early_campaigns || !may_campaign()) suspicion_.reset();
+    campaign();
+}
+
+void RaftCore::postpone_turn(std::uint32_t turns) {
+    if (suspicion_) suspicion_->turns_left += turns;
+}
+
 // PreVote: the term increases only after a majority would vote for this node. A node that returns
 // from a network partition therefore does not depose a working leader (thesis 9.6).
 void RaftCore::start_pre_vote() {
@@ -49,6 +93,7 @@ void RaftCore::start_election(bool transfer) {
     hard_state_ = {hard_state_.term + 1, config_.id};
     tally_.clear();  // made_durable() counts the own vote
     reset_election_timer();
+    postpone_turn(turns_for_votes);
     ask_for_votes(MessageType::vote_request, hard_state_.term, transfer);
 }
 
@@ -83,6 +128,7 @@ void RaftCore::handle_vote_request(const Message& message) {
     auto answer = message_to(
         message.from, is_pre_vote ? MessageType::pre_vote_response : MessageType::vote_response);
     answer.reject = !grant;
+    if (grant) postpone_turn(is_pre_vote ? turns_for_pre_votes : turns_for_votes);
     if (grant && is_pre_vote) answer.term = message.term;
     if (grant && !is_pre_vote) {
         hard_state_.vote = message.from;
@@ -119,6 +165,7 @@ void RaftCore::become_leader() {
     assert(role_ == Role::candidate);
     role_ = Role::leader;
     leader_ = config_.id;
+    suspicion_.reset();
     heartbeat_elapsed_ = 0;
     transfer_target_ = no_node;
     uncommitted_bytes_ = 0;

@@ -213,6 +213,13 @@ class RaftCore {
     void send_deferred();
     // Starts an election, as after the election timeout.
     void campaign();
+    // There is evidence that `leader` has crashed, such as a refused connection. A follower of it
+    // forgets it, so it grants pre-votes at once, and it campaigns when its turn has come. The
+    // evidence may be false: a pre-vote needs a majority that has lost the leader.
+    void suspect_leader(NodeId leader);
+    // One turn has passed: a little more time than a round of pre-votes takes. Needed only while
+    // waits_for_turn().
+    void pass_turn();
 
     // ---- out -------------------------------------------------------------------------------
     bool has_ready() const;
@@ -248,6 +255,8 @@ class RaftCore {
     // The other nodes, at a leader; empty elsewhere.
     std::vector<PeerStatus> peers() const;
     bool has_peers() const { return !peers_.empty(); }
+    // This node suspects its leader, and will campaign before its election timeout.
+    bool waits_for_turn() const { return suspicion_.has_value(); }
 
   private:
     using Peers = std::vector<std::pair<NodeId, Progress>>;
@@ -273,6 +282,8 @@ class RaftCore {
     void reset_election_timer();
     bool may_campaign() const;
     bool in_lease() const;
+    void follow(NodeId leader);
+    void postpone_turn(std::uint32_t turns);
     void start_pre_vote();
     void start_election(bool transfer);
     void ask_for_votes(MessageType type, Term term, bool transfer);
@@ -361,6 +372,11 @@ class RaftCore {
     std::uint32_t election_elapsed_ = 0;
     std::uint32_t election_timeout_ = 0;
     VoteTally tally_;
+    struct Suspicion {
+        std::uint32_t turns_left = 0;  // until the next pre-vote
+        std::uint32_t attempts = 0;
+    };
+    std::optional<Suspicion> suspicion_;
     SnapshotReceiver receiver_;
 
     // Volatile state on leaders.

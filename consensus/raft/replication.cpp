@@ -42,9 +42,7 @@ void RaftCore::handle_append_request(Message& message) {
         // A term has one leader (Election Safety, figure 3): the message is invalid.
         if (!mutated("second_leader_accepted") || is_leader()) return;
     }
-    if (role_ != Role::follower) become_follower(hard_state_.term, message.from);
-    leader_ = message.from;
-    reset_election_timer();
+    follow(message.from);
     check_acknowledged(message);
 
     auto answer = message_to(message.from, MessageType::append_response);

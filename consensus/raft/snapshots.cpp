@@ -71,9 +71,7 @@ void RaftCore::handle_snapshot_response(const Message& message) {
 // InstallSnapshot (figure 13), with a checksum over all chunks.
 void RaftCore::handle_snapshot_request(Message& message) {
     if (is_leader() || (leader_ != no_node && leader_ != message.from)) return;
-    if (role_ != Role::follower) become_follower(hard_state_.term, message.from);
-    leader_ = message.from;
-    reset_election_timer();
+    follow(message.from);
 
     const auto& meta = *message.snapshot;
     if (meta.last.index <= commit_ || log_.matches(meta.last)) {

@@ -121,6 +121,13 @@ void election_timeout(const SettingValue& in, Settings& to) {
     }
 }
 
+void fast_failover(const SettingValue& in, Settings& to) {
+    if (in.text != "on" && in.text != "off") {
+        throw ConfigError("RAFT_FAST_FAILOVER must be on or off, not \"" + in.text + "\"");
+    }
+    to.raft.fast_failover = in.text == "on";
+}
+
 void auction_log(const SettingValue& in, Settings& to) {
     constexpr std::string_view sqlite = "sqlite:";
     const std::string own = to.data_dir + "/auction.db";

@@ -10,6 +10,7 @@ namespace gavel::setting_readers {
 
 void service(const SettingValue& in, Settings& to);
 void election_timeout(const SettingValue& in, Settings& to);
+void fast_failover(const SettingValue& in, Settings& to);
 void auction_log(const SettingValue& in, Settings& to);
 void tls_mode(const SettingValue& in, Settings& to);
 void check_provider(const Environment& environment, Settings& to);

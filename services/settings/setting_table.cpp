@@ -123,6 +123,9 @@ std::vector<SettingRow> make_setting_table() {
          "time without a heartbeat after which an election begins",
          to_string(node.election_min_ms) + '-' + to_string(node.election_max_ms),
          read::election_timeout});
+    add({"RAFT_FAST_FAILOVER", Topic::cluster,
+         "off: a crashed leader is replaced only after the election timeout", "on",
+         read::fast_failover});
     add({"RAFT_LOG_DATA", {Topic::cluster, 1},
          "1: log each call between nodes that carries entries", "0",
          [](In in, Settings& to) { to.raft.log_data = in.flag(); }});

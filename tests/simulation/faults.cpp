@@ -1,5 +1,6 @@
 #include <numeric>
 #include <string>
+#include <utility>
 
 #include "tests/simulation/simulation.h"
 
@@ -36,6 +37,47 @@ void Simulation::pause(Node& node) {
     node.paused = true;
     trace([&] { return "node " + std::to_string(node.id) + " pauses"; });
     schedule(random_.between(1'000, 2 * profile_.fault_length_us), EventKind::resume,
+             static_cast<std::uint32_t>(node.id), node.life);
+}
+
+// Most nodes notice the closed connection soon, some late, and some never.
+void Simulation::close_connections(const Node& crashed) {
+    if (!suspicions_) return;
+    for (const auto& other : nodes_) {
+        if (other->core == nullptr || suspicions_->chance(10)) continue;
+        const auto within_us =
+            suspicions_->chance(80) ? profile_.max_delay_us : profile_.fault_length_us;
+        schedule(suspicions_->between(1, within_us + 1), EventKind::suspicion,
+                 static_cast<std::uint32_t>(other->id), other->life, crashed.id);
+    }
+}
+
+// Any share of the followers suspects its leader, whether or not that runs.
+void Simulation::suspect_falsely() {
+    if (healing_) return;
+    const auto percent = static_cast<double>(suspicions_->between(10, 100));
+    for (const auto& node : nodes_) {
+        if (node->core == nullptr || !suspicions_->chance(percent)) continue;
+        schedule(suspicions_->between(1, profile_.max_delay_us + 1), EventKind::suspicion,
+                 static_cast<std::uint32_t>(node->id), node->life, node->core->leader());
+    }
+    schedule(suspicions_->between(1, 4 * profile_.fault_us), EventKind::false_suspicion, 0);
+}
+
+void Simulation::suspect(Node& node, NodeId leader) {
+    if (leader == raft::no_node || leader == node.id || node.core->leader() != leader) return;
+    const bool runs = nodes_[leader - 1]->core != nullptr;
+    ++statistics_.faults[runs ? "false suspicion" : "closed connection"];
+    trace([&] {
+        return "node " + std::to_string(node.id) + " suspects node " + std::to_string(leader);
+    });
+    node.core->suspect_leader(leader);
+    schedule_turn(node);
+}
+
+void Simulation::schedule_turn(Node& node) {
+    if (!node.core->waits_for_turn() || std::exchange(node.has_turn_event, true)) return;
+    schedule(suspicions_->between(1, profile_.tick_us), EventKind::turn,
              static_cast<std::uint32_t>(node.id), node.life);
 }
 

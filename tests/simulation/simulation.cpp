@@ -64,6 +64,9 @@ Simulation::Simulation(std::uint64_t seed, bool trace)
         schedule(random_.between(0, profile_.think_us), EventKind::client_begin, client);
     }
     schedule(profile_.fault_us, EventKind::fault, 0);
+    if (seed % 5 < 3) return;
+    suspicions_.emplace(seed);
+    schedule(profile_.fault_us, EventKind::false_suspicion, 0);
 }
 
 Simulation::~Simulation() = default;
@@ -130,6 +133,7 @@ void Simulation::handle(const Event& event) {
             if (healing_) return;
             inject_fault();
             return schedule(random_.between(1, 2 * profile_.fault_us), EventKind::fault, 0);
+        case EventKind::false_suspicion: return suspect_falsely();
         case EventKind::heal: return heal_network();
         case EventKind::restart: {
             auto& node = *nodes_[event.target - 1];
@@ -208,6 +212,16 @@ void Simulation::handle_node(const Event& event, Node& node) {
             schedule(static_cast<std::uint64_t>(tick_us), EventKind::tick, event.target, node.life);
             break;
         }
+        case EventKind::suspicion:
+            if (!alive) return;
+            suspect(node, event.value);
+            break;
+        case EventKind::turn:
+            if (!alive) return;
+            node.has_turn_event = false;
+            node.core->pass_turn();
+            schedule_turn(node);
+            break;
         case EventKind::disk_retry:
             if (!alive) return;
             persist(node);
@@ -248,7 +262,7 @@ void Simulation::start(Node& node) {
     if (node.core->snapshot().last.index > 0) {
         node.machine.restore(node.storage->snapshot_data());
     }
-    node.leading = false;
+    node.leading = node.has_turn_event = false;
     trace([&] {
         return "node " + std::to_string(node.id) + " starts: term " +
                std::to_string(node.core->term()) + " vote " + std::to_string(node.core->vote()) +
@@ -264,6 +278,7 @@ void Simulation::crash(Node& node, const char* why, bool restarts_soon) {
     if (node.core == nullptr) return;
     trace([&] { return "node " + std::to_string(node.id) + " ends: " + why; });
     node.core.reset();
+    close_connections(node);
     ++node.life;
     node.paused = false;
     // The events for it are lost; handle() frees the places of those that are still scheduled.

@@ -64,6 +64,9 @@ class Simulation {
         heal,  // a network fault ends
         disk_heals,
         new_leader_crashes,
+        suspicion,  // the value is the suspected node
+        turn,
+        false_suspicion,
     };
     struct Event {
         std::uint64_t at_us;
@@ -101,6 +104,7 @@ class Simulation {
         std::uint64_t life = 0;
         bool paused = false;
         bool leading = false;
+        bool has_turn_event = false;
         std::vector<Event> deferred;
         double clock_rate = 1;
         std::uint64_t disk_slowness = 1;
@@ -155,6 +159,10 @@ class Simulation {
     // faults
     void inject_fault();
     void pause(Node& node);
+    void close_connections(const Node& crashed);
+    void suspect_falsely();
+    void suspect(Node& node, raft::NodeId leader);
+    void schedule_turn(Node& node);
     void change_membership();
     void heal_everything();
     bool recovered();
@@ -171,6 +179,9 @@ class Simulation {
     const bool trace_;
     raft::Random random_;
     const Profile profile_;
+    // Two seeds of five have suspicions. These have random numbers of their own, so that the seeds
+    // that once found a bug keep their runs.
+    std::optional<raft::Random> suspicions_;
     Statistics statistics_;
 
     std::uint64_t now_us_ = 0;

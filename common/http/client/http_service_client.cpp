@@ -417,8 +417,9 @@ void HTTPServiceClient::send(ServiceRequest request, Callback callback) {
 
 void HTTPServiceClient::time_out(const CallPointer& call) {
     std::erase(waiting_, call);
+    const bool is_unconnected = call->connection ? call->connection->is_connecting() : resolving_;
     if (call->connection != nullptr) call->connection->abort();
-    finish(call, {ServiceFailure::timed_out, {}});
+    finish(call, {is_unconnected ? ServiceFailure::unreachable : ServiceFailure::timed_out, {}});
 }
 
 void HTTPServiceClient::start_waiting() {

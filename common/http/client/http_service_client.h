@@ -58,6 +58,7 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
     // Closes the connection without calling `answered`.
     void abort();
 
+    bool is_connecting() const { return state_ == State::connecting; }
     std::int64_t idle_since_us() const { return idle_since_us_; }
 
     void on_io(std::uint32_t events) override;

@@ -11,6 +11,8 @@ namespace gavel::raft {
 namespace {
 
 constexpr std::int64_t full_disk_retry_ms = 200;
+constexpr std::int64_t hung_disk_us = 5'000'000;
+constexpr std::int64_t candidate_turn_ms = 30;  // see RaftCore::pass_turn()
 constexpr std::int64_t snapshot_retry_ms = 10'000;
 constexpr std::int64_t room_check_ms = 5;
 constexpr Index replay_page_entries = 10'000;
@@ -82,6 +84,7 @@ template <class Work, class Then>
 void RaftDriver::on_disk(Work work, Then then) {
     auto done = lifetime_.guard([this, then = std::move(then)](auto result) mutable {
         --disk_tasks_;
+        disk_task_us_ = scheduler_.now_us();
         then(std::move(*result));
     });
     auto failed = lifetime_.guard([this](const std::string& why) { fail(why); });
@@ -95,7 +98,7 @@ void RaftDriver::on_disk(Work work, Then then) {
             scheduler.post([failed, why = std::string(error.what())]() mutable { failed(why); });
         }
     });
-    ++disk_tasks_;
+    if (++disk_tasks_ == 1) disk_task_us_ = scheduler_.now_us();
     if (!is_queued) fail("the disk's queue is full");
 }
 
@@ -165,7 +168,30 @@ void RaftDriver::tick() {
     if (failed_) return;
     scheduler_.call_after_ms(options_.tick_ms, lifetime_.guard([this] { tick(); }));
     core_.tick();
+    if (is_owner() && disk_hangs()) hand_over_leadership();
     pump();
+}
+
+bool RaftDriver::disk_hangs() const {
+    return disk_tasks_ > 0 && scheduler_.now_us() - disk_task_us_ > hung_disk_us;
+}
+
+void RaftDriver::suspect_leader(NodeId leader) {
+    if (!started_ || failed_ || core_.leader() != leader) return;
+    log()->warn("node {} cannot be reached any more; an election begins early", leader);
+    core_.suspect_leader(leader);
+    pass_turn_later();
+    pump_soon();
+}
+
+void RaftDriver::pass_turn_later() {
+    scheduler_.cancel(next_turn_);
+    if (failed_ || !core_.waits_for_turn()) return;
+    next_turn_ = scheduler_.call_after_ms(candidate_turn_ms, lifetime_.guard([this] {
+        core_.pass_turn();
+        pump();
+        pass_turn_later();
+    }));
 }
 
 void RaftDriver::check_invariants() {
@@ -676,12 +702,21 @@ void RaftDriver::finish_read(std::uint64_t context, bool confirmed) {
     read.mapped().done(confirmed);
 }
 
+// A leader that has failed never answers the reads that wait for it, so its successor is asked.
+void RaftDriver::repeat_reads() {
+    for (const auto& [context, read] : reads_) {
+        if (!read.index) core_.read(context);
+    }
+    if (!reads_.empty()) pump_soon();
+}
+
 // ---- out ---------------------------------------------------------------------------------------
 
 void RaftDriver::report_change() {
     const Leadership now{core_.role(), core_.term(), core_.leader()};
     if (now == reported_) return;
     reported_ = now;
+    if (now.leader != no_node) repeat_reads();
     reader_.owner_changed();
     const auto leader = now.leader == no_node ? "no leader is known"
                                               : "node " + std::to_string(now.leader) + " leads";

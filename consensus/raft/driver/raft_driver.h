@@ -70,6 +70,10 @@ class RaftDriver : public CommandLog {
 
     // Handles a message from another node.
     void step(Message message);
+    // See RaftCore::suspect_leader().
+    void suspect_leader(NodeId leader);
+    // True while the oldest unfinished task of the disk has taken far too long.
+    bool disk_hangs() const;
 
     // ---- CommandLog: its epoch is the term, its owner the leader --------------------------------
     bool is_owner() const override { return core_.role() == Role::leader; }
@@ -118,6 +122,7 @@ class RaftDriver : public CommandLog {
     void replay_in_turns();
     void begin();
     void tick();
+    void pass_turn_later();
     void check_invariants();
     void pump();
     void pump_soon();
@@ -145,6 +150,7 @@ class RaftDriver : public CommandLog {
     void confirm_within(std::int64_t timeout_ms, std::function<void(bool confirmed)> done);
     void answer_reads(const std::vector<ReadState>& states);
     void finish_read(std::uint64_t context, bool confirmed);
+    void repeat_reads();
     void send_deferred_later();
     void report_change();
     void fail(const std::string& why);
@@ -176,12 +182,14 @@ class RaftDriver : public CommandLog {
     bool pumping_ = false;
     bool pump_posted_ = false;
     bool deferred_is_scheduled_ = false;
+    TimerId next_turn_;
     std::int64_t next_deferred_us_ = 0;  // until then, deferred entries are sent only if urgent
     Index last_sent_to_all_ = 0;
     std::int64_t may_lag_until_us_ = 0;  // see may_lack_deferred()
 
     bool disk_full_ = false;
     std::size_t disk_tasks_ = 0;       // on the disk's thread
+    std::int64_t disk_task_us_ = 0;    // when the oldest of them began
     std::int64_t recent_save_us_ = 0;  // moving average of the writes on the loop
     std::int64_t save_on_loop_again_us_ = 0;
     int saves_since_merge_ = 0;

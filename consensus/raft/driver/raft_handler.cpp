@@ -45,6 +45,7 @@ RaftHandler::RaftHandler(Scheduler& scheduler, RaftNode& node)
           &RaftHandler::take_messages);
     route("POST", "/raft/timeout_now", internal(AnsweredBy::receiver), &RaftHandler::take_messages);
     route("POST", "/raft/hello", internal(AnsweredBy::receiver), &RaftHandler::hello);
+    route("GET", "/raft/watch", internal(AnsweredBy::receiver), &RaftHandler::watch);
     route("GET", "/raft/status", internal(AnsweredBy::receiver), &RaftHandler::status);
     route("GET", "/raft/members", internal(AnsweredBy::receiver), &RaftHandler::members);
     route("POST", "/raft/members", internal(AnsweredBy::receiver), &RaftHandler::add_member);
@@ -74,6 +75,13 @@ void RaftHandler::take_messages(const JSONRequest& request, const Responder& res
         log_refusal(error);
         throw HTTPError(400, std::string("not a message: ") + error.what());
     }
+}
+
+void RaftHandler::watch(const JSONRequest& request, const Responder& respond) {
+    require_from_service(request);
+    node_.admit(request.headers());
+    if (!node_.leads()) throw HTTPError(409, "this node is not the leader");
+    node_.leader_watch().hold(respond);
 }
 
 void RaftHandler::hello(const JSONRequest& request, const Responder& respond) {
@@ -111,6 +119,7 @@ Response RaftHandler::status(const JSONRequest&) {
     body["snapshot_index"] = core.snapshot().last.index;
     body["last_election_ms"] = node_.last_election_ms();
     body["disk_full"] = driver->append_error() == AppendError::full;
+    body["disk_hangs"] = driver->disk_hangs();
     body["peers"] = nlohmann::json::array();
     for (const auto& peer : core.peers()) {
         body["peers"].push_back({{"id", peer.id},

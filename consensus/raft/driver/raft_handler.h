@@ -17,6 +17,7 @@ namespace gavel::raft {
 //     POST   /raft/request_vote, /raft/append_entries, /raft/install_snapshot, /raft/timeout_now
 //     POST   /raft/hello                 two nodes exchange their identities
 //     POST   /raft/removed               notifies a node that it was removed
+//     GET    /raft/watch                 waits at the leader (LeaderWatch)
 //     GET    /raft/status                role, term, indexes, the progress of each peer
 //     GET    /raft/members
 //     POST   /raft/members               a node asks to join (JoinRequest)
@@ -31,6 +32,7 @@ class RaftHandler : public JSONRequestHandler {
 
   private:
     void take_messages(const JSONRequest& request, const Responder& respond);
+    void watch(const JSONRequest& request, const Responder& respond);
     void hello(const JSONRequest& request, const Responder& respond);
     Response status(const JSONRequest& request);
     Response members(const JSONRequest& request);

@@ -257,9 +257,13 @@ void RaftNode::open() {
         driver_options(settings_, id(), host_.random()),
         RaftDriver::Parts{scheduler_, *disk_, *background_, storage_, reader, links_},
         std::move(restored));
+    leader_watch_ =
+        std::make_unique<LeaderWatch>(scheduler_, links_, caller_headers(),
+                                      [this](NodeId leader) { driver_->suspect_leader(leader); });
     driver_->on_fatal([this](const std::string& why) { fail(why); });
     driver_->on_change([this] {
         note_election();
+        watch_leader();
         if (on_change_) on_change_();
     });
     service_logger("raft")->info("node {} belongs to cluster {}; its log ends at entry {}", id(),
@@ -277,6 +281,13 @@ void RaftNode::note_election() {
     last_term_ = core.term();
     last_leader_ = core.leader();
     last_election_ms_ = host_.wall_clock_us() / 1000;
+}
+
+// While no leader is known, the watch of the last one continues: a suspicion may have been false.
+void RaftNode::watch_leader() {
+    if (!leads()) leader_watch_->release();
+    if (!settings_.fast_failover || owner() == no_node) return;
+    leader_watch_->watch(leads() ? no_node : owner(), driver_->core().term());
 }
 
 // The leader sends nothing to a removed node, and a learner starts no election. So a learner

@@ -12,6 +12,7 @@
 #include "common/log/log_node.h"
 #include "common/runtime/lifetime.h"
 #include "consensus/raft/driver/bootstrap.h"
+#include "consensus/raft/driver/leader_watch.h"
 #include "consensus/raft/driver/node_identity.h"
 #include "consensus/raft/driver/peer_links.h"
 #include "consensus/raft/driver/raft_driver.h"
@@ -32,8 +33,9 @@ struct NodeSettings {
     std::int64_t heartbeat_ms = 1'000;
     std::int64_t election_min_ms = 1'500;
     std::int64_t election_max_ms = 3'000;
-    std::string token;      // the cluster's secret
-    bool log_data = false;  // logs calls with entries, too
+    bool fast_failover = true;  // see LeaderWatch
+    std::string token;          // the cluster's secret
+    bool log_data = false;      // logs calls with entries, too
     std::uint64_t snapshot_interval_entries = 200'000;
     // Of the commands that the reader of the log knows; see founders_version().
     std::uint8_t version = 0;
@@ -76,6 +78,8 @@ class RaftNode : public LogNode {
     // Null until on_open.
     RaftDriver* driver() { return driver_.get(); }
     PeerLinks& links() { return links_; }
+    // REQUIRES: the node has a driver.
+    LeaderWatch& leader_watch() { return *leader_watch_; }
     const NodeIdentity& identity() const { return identity_; }
     // The lowest NodeSettings::version among the nodes that started the cluster, at that time. 0 if
     // one of them named none, or if this node joined later. Valid from the call of make_reader.
@@ -113,6 +117,7 @@ class RaftNode : public LogNode {
     bool lacks_contact() const;
     bool may_be_new_leader(NodeId node) const;
     void note_election();
+    void watch_leader();
     void follow_membership();
     void promote_learners();
     // True once the removal is committed.
@@ -138,6 +143,7 @@ class RaftNode : public LogNode {
     std::unique_ptr<Executor> disk_;
     std::unique_ptr<Executor> background_;
     std::unique_ptr<RaftDriver> driver_;
+    std::unique_ptr<LeaderWatch> leader_watch_;
     Membership linked_;  // the membership that links_ has
     std::int64_t last_election_ms_ = 0;
     Term last_term_ = 0;  // and the leader, of the last election

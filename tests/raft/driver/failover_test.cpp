@@ -15,9 +15,10 @@ constexpr std::int64_t short_election_max_ms = 300;
 constexpr std::int64_t votes_and_commit_ms = 20;  // a message takes 1 ms
 
 // The simulated time from the end of a leader until its successor has committed an entry.
-std::int64_t failover_ms(std::size_t size, std::uint64_t seed) {
+std::int64_t failover_ms(std::size_t size, std::uint64_t seed, bool is_fast) {
     testing::NodeCluster cluster(size, seed);
-    for (NodeId id = 1; id <= size; ++id) {
+    for (NodeId id = 1; id <= size && !is_fast; ++id) {
+        cluster.settings(id).fast_failover = false;
         cluster.settings(id).heartbeat_ms = short_heartbeat_ms;
         cluster.settings(id).election_min_ms = short_election_min_ms;
         cluster.settings(id).election_max_ms = short_election_max_ms;
@@ -42,7 +43,7 @@ TEST_CASE("with timeouts of 150-300 ms a leader is replaced within one, or two a
         CAPTURE(size);
         std::vector<std::int64_t> taken_ms;
         for (std::uint64_t seed = 1; seed <= 10; ++seed) {
-            taken_ms.push_back(failover_ms(size, seed));
+            taken_ms.push_back(failover_ms(size, seed, false));
         }
         std::sort(taken_ms.begin(), taken_ms.end());
         // A timeout begins at the last heartbeat.
@@ -50,6 +51,43 @@ TEST_CASE("with timeouts of 150-300 ms a leader is replaced within one, or two a
         CHECK(taken_ms[8] <= short_election_max_ms + votes_and_commit_ms);
         CHECK(taken_ms.back() <= 2 * short_election_max_ms + votes_and_commit_ms);
     }
+}
+
+TEST_CASE("with the usual timeouts, a crashed leader is replaced within a fifth of a second") {
+    for (const std::size_t size : {3, 5}) {
+        for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+            CAPTURE(size);
+            CAPTURE(seed);
+            CHECK(failover_ms(size, seed, true) <= 200);
+        }
+    }
+}
+
+TEST_CASE("a leader that falls silent is replaced only after the election timeout") {
+    testing::NodeCluster cluster(3);
+    cluster.start_all();
+    cluster.propose("before");
+    cluster.wait_for_commands({"before"});
+    const NodeId first = cluster.wait_for_leader();
+    const auto& follower = cluster[first % 3 + 1].node->driver()->core();
+    const Term term = follower.term();
+    cluster.isolate(first);
+    cluster.run_ms(1'300);
+    CHECK(follower.leader() == first);
+    cluster.run_until([&] { return follower.term() > term && follower.leader() != no_node; });
+}
+
+TEST_CASE("a read that waits for a crashed leader is answered by its successor") {
+    testing::NodeCluster cluster(3);
+    cluster.start_all();
+    cluster.propose("before");
+    const NodeId first = cluster.wait_for_leader();
+    cluster.run_ms(100);
+    cluster.stop(first);
+    std::vector<bool> confirmed;
+    cluster[first % 3 + 1].node->driver()->confirm([&](bool is) { confirmed.push_back(is); });
+    cluster.run_ms(300);
+    CHECK(confirmed == std::vector{true});
 }
 
 }  // namespace

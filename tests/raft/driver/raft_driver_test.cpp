@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <map>
 
 #include "tests/raft/driver/fake_storage.h"
@@ -115,6 +116,49 @@ TEST_CASE("after a failed fsync the node acknowledges nothing and ends") {
     d.scheduler.advance_ms(10'000);
     d.settle();
     CHECK(d.transport.sent.size() == sent);
+}
+
+TEST_CASE("a disk hangs when its oldest task has taken five seconds") {
+    Driving d(1);
+    d.lead();
+    d.scheduler.advance_ms(60'000);
+    CHECK_FALSE(d.driver->disk_hangs());
+    REQUIRE(d.driver->append({"a"}).error == AppendError::none);
+    d.scheduler.run_ready();
+    d.scheduler.advance_ms(4'900);
+    CHECK_FALSE(d.driver->disk_hangs());
+    d.scheduler.advance_ms(200);
+    CHECK(d.driver->disk_hangs());
+    d.settle();
+    CHECK_FALSE(d.driver->disk_hangs());
+}
+
+TEST_CASE("a leader whose disk hangs hands over") {
+    Driving d(3);
+    const auto from_second = [&d](MessageType type, Term term) {
+        Message message;
+        message.type = type;
+        message.from = 2;
+        message.to = 1;
+        message.term = term;
+        message.log = d.driver->core().log().last();
+        d.driver->step(message);
+        d.scheduler.run_ready();
+    };
+    while (d.driver->core().role() != Role::pre_candidate) d.scheduler.advance_ms(100);
+    from_second(MessageType::pre_vote_response, 1);
+    d.settle();
+    from_second(MessageType::vote_response, 1);  // the disk never finishes the first entry
+    REQUIRE(d.driver->is_owner());
+    const auto has_handed_over = [&d] {
+        return std::ranges::count(d.transport.sent, MessageType::timeout_now, &Message::type) > 0;
+    };
+    for (int half_seconds = 1; half_seconds <= 11; ++half_seconds) {
+        CHECK_FALSE(has_handed_over());
+        from_second(MessageType::append_response, 1);
+        d.scheduler.advance_ms(500);
+    }
+    CHECK(has_handed_over());
 }
 
 TEST_CASE("a follower acknowledges entries only after its disk has them") {

@@ -420,7 +420,9 @@ void SimNetwork::send(const std::shared_ptr<Call>& call, bool repeated) {
         return;
     }
     if (queue_.happens(loss)) {
-        fail_later(call, ServiceFailure::lost, delay_us());
+        // Some connections are refused instead, which makes a follower suspect a leader that runs.
+        const std::int64_t us = delay_us();
+        fail_later(call, us % 2 == 0 ? ServiceFailure::lost : ServiceFailure::unreachable, us);
         return;
     }
     const bool repeats = !repeated && call->request.idempotent && queue_.happens(repetition);
