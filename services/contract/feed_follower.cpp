@@ -13,9 +13,10 @@ namespace {
 
 constexpr std::int64_t first_backoff_ms = 20;
 constexpr std::int64_t max_backoff_ms = 500;
-// If the auction service's machine loses power, the follower notices it after the sum of both.
-constexpr std::int64_t wait_ms = 5'000;
-constexpr std::int64_t answer_slack_ms = 1'000;
+// Shorter than an election: a poll at a leader that falls silent is overdue before the next leader
+// has events (ClusterServiceClient).
+constexpr std::int64_t wait_ms = 1'000;
+constexpr std::int64_t poll_timeout_ms = 6'000;
 
 void warn_of_lost_feed(const std::string& service, const std::string& why) {
     service_logger(service)->warn("cannot read the feed of the auction service, trying again: {}",
@@ -39,7 +40,7 @@ void FeedFollower::ask() {
         request =
             parts_.request(view_.index(), "&wait_ms=" + std::to_string(connected_ ? wait_ms : 0));
         if (!view_.log_id().empty()) request.target += "&log_id=" + view_.log_id();
-        request.timeout_ms = wait_ms + answer_slack_ms;
+        request.timeout_ms = poll_timeout_ms;
         request.takes_value = true;
     }
     request.request_id = make_request_id();

@@ -179,9 +179,9 @@ TEST_CASE("pages are applied in order, each asked for where the last one ended")
     CHECK_FALSE(f.auctions.last().request_id.empty());
     CHECK(f.asked() == "/feed?after=0&wait_ms=0");
     f.answer(page("log", 3));
-    CHECK(f.asked() == "/feed?after=3&wait_ms=5000&log_id=log");
+    CHECK(f.asked() == "/feed?after=3&wait_ms=1000&log_id=log");
     f.answer(page("log", 5));
-    CHECK(f.asked() == "/feed?after=5&wait_ms=5000&log_id=log");
+    CHECK(f.asked() == "/feed?after=5&wait_ms=1000&log_id=log");
     CHECK(f.view.told == Told{"restart \"log\"", "apply 3", "apply 5"});
 }
 
@@ -213,7 +213,7 @@ TEST_CASE("an empty page is not applied, and the next request waits for events")
     f.answer(page("log", 3));
     CHECK(f.view.told == Told{"restart \"log\"", "apply 3"});
     CHECK(f.auctions.waiting() == 1);
-    CHECK(f.asked() == "/feed?after=3&wait_ms=5000&log_id=log");
+    CHECK(f.asked() == "/feed?after=3&wait_ms=1000&log_id=log");
 }
 
 TEST_CASE("an empty log is followed from its start") {
@@ -221,7 +221,7 @@ TEST_CASE("an empty log is followed from its start") {
     f.answer(page("log", 0));
     CHECK(f.view.told == Told{"restart \"log\"", "apply 0"});
     CHECK(f.follower->connected());
-    CHECK(f.asked() == "/feed?after=0&wait_ms=5000&log_id=log");
+    CHECK(f.asked() == "/feed?after=0&wait_ms=1000&log_id=log");
 }
 
 TEST_CASE("connected from the first page on, until the service is away") {
@@ -410,7 +410,7 @@ TEST_CASE("a page of a node that is behind the view is passed over, and asked fo
         CHECK(f.view.told == told);
         CHECK(f.view.index() == 7);
         CHECK(f.follower->connected());
-        CHECK(f.auctions.last().target == "/feed?after=7&wait_ms=5000&log_id=L");
+        CHECK(f.auctions.last().target == "/feed?after=7&wait_ms=1000&log_id=L");
         f.auctions.answer(200, page_with_event("L", 8));
         CHECK(f.view.index() == 8);
     }

@@ -1,13 +1,14 @@
 #pragma once
 
 #include <cstdint>
+#include <list>
 #include <memory>
 #include <optional>
 #include <random>
 #include <string>
-#include <unordered_set>
 #include <vector>
 
+#include "common/http/client/cluster_view.h"
 #include "common/http/client/service_client.h"
 #include "common/runtime/lifetime.h"
 #include "common/runtime/scheduler.h"
@@ -35,8 +36,10 @@ inline constexpr const char* final_header = "Gavel-Final";
 // - Each try has limits::cluster_try_timeout_ms, or limits::cluster_write_timeout_ms for a write. A
 //   request that cannot be repeated has all the remaining time.
 // - A long poll (a read with "wait_ms" in its query) goes to the leader, which has new events
-// first.
-//   It is tried once at each node, each time with its own time limit: its caller repeats it anyway.
+//   first. It is tried once at each node, each time with its own time limit: its caller repeats it
+//   anyway.
+// - While the answer to a try is overdue, the ClusterView asks all nodes. If it finds a replacement
+//   for the node, an `idempotent` request is repeated there at once.
 //
 // When the time is over, a request that may have taken effect gets ServiceFailure::timed_out, any
 // other one a response 503 with Retry-After. Loop thread only.
@@ -48,9 +51,9 @@ class ClusterServiceClient : public ServiceClient {
     };
 
     // `service` is its name in error texts. `seed` determines the first node and the pauses.
-    // REQUIRES: at least one node.
+    // Without a `view`, no try is abandoned before its time limit. REQUIRES: at least one node.
     ClusterServiceClient(std::string service, std::vector<Node> nodes, Scheduler& scheduler,
-                         std::uint64_t seed);
+                         std::uint64_t seed, std::shared_ptr<ClusterView> view = nullptr);
     ~ClusterServiceClient() override;
     ClusterServiceClient(const ClusterServiceClient&) = delete;
     ClusterServiceClient& operator=(const ClusterServiceClient&) = delete;
@@ -59,6 +62,8 @@ class ClusterServiceClient : public ServiceClient {
 
   private:
     enum class Kind : std::uint8_t { write, read, long_poll };
+    struct Call;
+    using CallPointer = std::shared_ptr<Call>;
     struct Call {
         ServiceRequest request;
         Callback callback;
@@ -70,8 +75,11 @@ class ClusterServiceClient : public ServiceClient {
         bool may_have_happened = false;   // by an earlier try
         std::optional<Response> refusal;  // the leader's 503, which has the best error text
         TimerId timer;
+        std::int64_t wait_ms = 0;              // of a long poll
+        std::uint32_t tries = 0;               // the results of all but the last one are ignored
+        std::optional<std::int64_t> tried_us;  // while a try is open: when it began
+        std::list<CallPointer>::iterator place;
     };
-    using CallPointer = std::shared_ptr<Call>;
 
     void try_once(const CallPointer& call);
     void answered(const CallPointer& call, ServiceResult result);
@@ -79,13 +87,21 @@ class ClusterServiceClient : public ServiceClient {
     void try_next(const CallPointer& call, const ServiceResult& result);
     void give_up(const CallPointer& call);
     void finish(const CallPointer& call, ServiceResult result);
+    // REQUIRES: a try is open.
+    static std::int64_t overdue_us(const Call& call);
+    void check_tries_at(std::int64_t due_us);
+    void check_tries();
+    void move_try(const CallPointer& call, std::size_t node);
 
     // The node for the next request of this kind.
     std::size_t& preferred(Kind kind) {
-        const bool asks_leader = kind == Kind::write || (kind == Kind::long_poll && leader_known_);
-        return asks_leader ? leader_ : reading_node_;
+        const bool asks_leader =
+            kind == Kind::write || (kind == Kind::long_poll && leader_.is_known);
+        return asks_leader ? leader_.node : reading_node_;
     }
     std::size_t choose_node(Call& call);
+    // The next node that is not in `failed`, if possible one that is not silent.
+    std::size_t node_after(std::size_t node, const std::vector<bool>& failed) const;
     void learn(const Call& call, const Response& response);
     // Prefers another node after that of this call has failed.
     void avoid_node(const Call& call);
@@ -95,10 +111,11 @@ class ClusterServiceClient : public ServiceClient {
     std::vector<Node> nodes_;
     Scheduler& scheduler_;
     std::mt19937_64 random_;
-    std::size_t leader_ = 0;  // a guess until leader_known_
-    bool leader_known_ = false;
+    const std::shared_ptr<ClusterView> view_;
+    ClusterView::Leader& leader_;  // of the view
     std::size_t reading_node_ = 0;
-    std::unordered_set<CallPointer> calls_;  // in progress
+    std::list<CallPointer> calls_;  // in progress
+    TimerId next_check_;            // of the open tries
     Lifetime lifetime_;
 };
 
