@@ -56,7 +56,7 @@ std::optional<Transaction> TableLogCore::choose(std::int64_t now_us) {
 Transaction TableLogCore::read(bool writes, std::int64_t now_us) {
     next_poll_us_ = now_us + options_.poll_us;
     if (writes) next_beat_us_ = now_us + options_.beat_us;
-    return Read{last_, writes, !is_member_};
+    return Read{last_, writes, !is_member_, writes ? std::exchange(forgets_, 0) : 0};
 }
 
 Insert TableLogCore::next_batch() {
@@ -153,6 +153,7 @@ void TableLogCore::take(Page page) {
     is_current_ = page.is_last;
     owner_ = page.owner;
     members_ = std::move(page.members);
+    lost_members_ = std::move(page.lost_members);
     const Member* const own_member = member(options_.self.url);
     if (is_member_ && own_member != nullptr && own_member->process != options_.self) {
         throw LogUnusable("another process uses the log as " + options_.self.url +

@@ -69,6 +69,8 @@ class TableLogCore {
     // Adds the accepted entries, then gives the log up for good.
     void leave() { is_leaving_ = true; }
     bool is_leaving() const { return is_leaving_; }
+    // Removes one of the lost_members() with the next read that writes.
+    void forget(std::uint64_t member_id) { forgets_ = member_id; }
 
     // ---- For the driver ------------------------------------------------------------------------
     // The next transaction; nothing while one is under way, or when there is nothing to do.
@@ -88,6 +90,7 @@ class TableLogCore {
     Epoch epoch() const { return own_epoch_ != 0 ? own_epoch_ : last_.epoch; }
     const Owner& owner() const { return owner_; }
     const std::vector<Member>& members() const { return members_; }
+    const std::vector<Member>& lost_members() const { return lost_members_; }
     bool has_left() const { return has_left_; }
 
   private:
@@ -110,6 +113,8 @@ class TableLogCore {
     std::vector<Entry> safe_;
     Owner owner_;
     std::vector<Member> members_;
+    std::vector<Member> lost_members_;
+    std::uint64_t forgets_ = 0;
 
     // As the owner.
     Epoch own_epoch_ = 0;  // 0: this process does not own the log

@@ -63,7 +63,8 @@ struct Read {
     // with synchronous replication, an entry that one transaction has read is safe from a failover
     // only when a later one is committed.
     bool writes = false;
-    bool joins = false;  // this process is not among the members yet
+    bool joins = false;         // this process is not among the members yet
+    std::uint64_t forgets = 0;  // the id of a lost member that is removed; 0: none
 };
 
 // Removes this process from the members.
@@ -76,6 +77,7 @@ struct Page {
     bool is_last = true;  // there were no further entries
     Owner owner;          // read after the entries
     std::vector<Member> members;
+    std::vector<Member> lost_members = {};  // they have not written for longer, and have not left
 };
 
 // What is known about a transaction after it.

@@ -32,14 +32,17 @@ void refuse_shortened_log(const std::string& log_path, const LogNode::Opening& o
                              ": acknowledged entries are missing; restore " + remedy);
 }
 
-// Adds to the status of a node whether it could make card payments as the leader.
-void add_cards(const auction::StripeSettings* stripe, const JSONRequest& request,
-               const Responder& respond, const Router::Route& next) {
-    const bool has_key = !stripe->secret_key.empty();
-    next.answer(request, Responder([has_key, respond](Response answer) {
+// Adds to the status of a node whether it could make card payments as the leader, and whether it
+// requires accounts.
+void add_settings(const AuctionNode::Options* options, const JSONRequest& request,
+                  const Responder& respond, const Router::Route& next) {
+    const bool has_key = !options->stripe.secret_key.empty();
+    const bool is_open = options->access == AccessMode::open;
+    next.answer(request, Responder([has_key, is_open, respond](Response answer) {
                     if (answer.status != 200) return respond(std::move(answer));
                     nlohmann::json status = parse_json(answer.body);
                     status["cards"] = has_key ? "on" : "off";
+                    status["access"] = is_open ? "open" : "accounts";
                     answer.body = json_text(status);
                     respond(std::move(answer));
                 }));
@@ -64,7 +67,7 @@ AuctionNode::AuctionNode(Host& host, const Options& options)
                                               options.node.port, options.node.token,
                                               options.node.snapshot_interval_entries},
             make_reader);
-        node_handler_ = std::make_unique<table_log::TableLogHandler>(*node);
+        node_handler_ = std::make_unique<table_log::TableLogHandler>(host.loop(), *node);
         node_ = std::move(node);
     } else {
         const auto make_reader = [this](const LogNode::Opening& opening) -> StateMachine& {
@@ -83,7 +86,7 @@ AuctionNode::AuctionNode(Host& host, const Options& options)
     add_health_routes([this] { return ready_unless(not_ready_because()); });
     route("GET", "/book", internal(AnsweredBy::receiver), &AuctionNode::book);
     node_handler_->router().decorate("GET", "/raft/status",
-                                     std::bind_front(add_cards, &options_.stripe));
+                                     std::bind_front(add_settings, &options_));
     serve(*node_handler_);
     serve(*backup_handler_);
     node_->on_fatal(options_.on_fatal);
@@ -218,7 +221,13 @@ std::vector<gateway::ClusterStatus::Node> AuctionNode::members() {
 }
 
 bool AuctionNode::hand_over_leadership() {
-    return leads() && node_->hand_over();
+    return node_->hand_over();
+}
+
+// A standby that ended without leaving the members would count as lost.
+bool AuctionNode::has_handed_over() const {
+    if (!options_.database) return !leads();
+    return static_cast<const table_log::TableLogNode&>(*node_).has_left();
 }
 
 void AuctionNode::shut_down() {

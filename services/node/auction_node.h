@@ -78,7 +78,9 @@ class AuctionNode : public JSONRequestHandler {
 
     // Starts to transfer leadership to another node. False if there is nothing to wait for.
     bool hand_over_leadership();
+    bool has_handed_over() const;
     bool leads() const { return node_->leads(); }
+    LogNode::Id id() const { return node_->id(); }
     bool knows_leader() const { return gate_ != nullptr && !gate_->leader().empty(); }
     // Nothing until the node has read its log.
     std::optional<SetupState> setup_state() const;

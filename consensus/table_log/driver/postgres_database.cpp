@@ -50,8 +50,11 @@ WHERE bytes <= 8 * 1024 * 1024 OR index <= $1 + 1 ORDER BY index)";
 
 constexpr const char* owner_sql =
     "SELECT epoch, process, url FROM gavel.epochs ORDER BY epoch DESC LIMIT 1";
-constexpr const char* members_sql =
-    "SELECT id, process, url, seen_at::text FROM gavel.members ORDER BY id";
+// The last column: the member is lost. $1 is the URL of the reader, which never is.
+constexpr const char* members_sql = R"(
+SELECT id, process, url, seen_at::text,
+    (url <> $1::text AND seen_at < now() - interval '1 minute')::int::bigint
+FROM gavel.members ORDER BY id)";
 
 // $3: in any case, or only if there are entries after $4. $5: it may replace an earlier process.
 constexpr const char* write_member_sql = R"(
@@ -60,8 +63,8 @@ SELECT $1::text, $2::text, (SELECT coalesce(max(id), 0) + 1 FROM gavel.members),
 WHERE $3::boolean OR EXISTS (SELECT FROM gavel.entries WHERE index > $4::bigint)
 ON CONFLICT (url) DO UPDATE SET process = excluded.process, seen_at = excluded.seen_at
 WHERE members.process = excluded.process OR $5::boolean)";
-constexpr const char* drop_members_sql =
-    "DELETE FROM gavel.members WHERE $1::boolean AND seen_at < now() - interval '1 minute'";
+constexpr const char* forget_member_sql =
+    "DELETE FROM gavel.members WHERE id = $1::bigint AND seen_at < now() - interval '1 minute'";
 constexpr const char* leave_sql =
     "DELETE FROM gavel.members WHERE url = $1::text AND process = $2::text";
 
@@ -260,6 +263,7 @@ void PostgresDatabase::mark_if_restored() {
     const Position end =
         last.size() == 0 ? Position() : Position{last.number(0, 0), last.number(0, 1)};
     const Epoch epoch = end.epoch + 1;
+    log_->run_script("DELETE FROM gavel.members");  // those that run join again
     const bool waits = log_->run({{wait_origin_sql}}).front().size() > 0;
     insert(*log_, {end, epoch, {}, true}, {});
     insert(*log_, {{end.index + 1, epoch}, epoch, {Payload(mark_of_restore_(waits))}, false}, {});
@@ -321,11 +325,11 @@ Result PostgresDatabase::read_page(PostgresConnection& connection, const Read& r
     const auto answers =
         connection.run({{entries_sql, {Value::number(after)}},
                         {owner_sql},
-                        {members_sql},
+                        {members_sql, {Value::text(self.url)}},
                         {write_member_sql,
                          {Value::text(self.url), Value::text(self.name), Value::flag(read.writes),
                           Value::number(after), Value::flag(read.joins)}},
-                        {drop_members_sql, {Value::flag(read.writes)}}});
+                        {forget_member_sql, {Value::number(read.forgets)}}});
     Result result = without_page(Result::Outcome::committed);
     const auto& entries = answers[0];
     std::size_t row = 0;
@@ -348,10 +352,10 @@ Result PostgresDatabase::read_page(PostgresConnection& connection, const Read& r
     }
     const auto& members = answers[2];
     for (std::size_t i = 0; i < members.size(); ++i) {
-        result.page.members.push_back(
-            {members.number(i, 0),
-             {std::string(members.text(i, 1)), std::string(members.text(i, 2))},
-             std::string(members.text(i, 3))});
+        auto& list = members.number(i, 4) == 1 ? result.page.lost_members : result.page.members;
+        list.push_back({members.number(i, 0),
+                        {std::string(members.text(i, 1)), std::string(members.text(i, 2))},
+                        std::string(members.text(i, 3))});
     }
     return result;
 }

@@ -48,6 +48,8 @@ class TableLog : public CommandLog {
     void start() { pump(); }
     // Gives the log up for good, after the accepted entries.
     void leave();
+    // See TableLogCore::forget().
+    void forget(std::uint64_t member_id) { core_.forget(member_id); }
 
     // ---- CommandLog ----------------------------------------------------------------------------
     bool is_owner() const override;

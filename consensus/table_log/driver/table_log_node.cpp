@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/crypto.h"
+#include "common/base/text.h"
 #include "common/http/json_request.h"
 #include "common/logging/logging.h"
 #include "common/storage/migrations.h"
@@ -13,10 +14,19 @@ namespace gavel::table_log {
 namespace {
 
 constexpr std::int64_t open_again_ms = 500;
+constexpr std::int64_t removal_check_ms = 100;
+constexpr int removal_checks = 40;
 constexpr std::size_t name_bytes = 8;
 constexpr std::size_t log_id_bytes = 16;
 // Of several standbys that wait for the same owner, one should be first.
 constexpr std::uint64_t patience_spread = 3;
+
+std::vector<LogMember> as_log_members(const std::vector<Member>& members) {
+    std::vector<LogMember> all;
+    all.reserve(members.size());
+    for (const auto& member : members) all.push_back({member.id, member.process.url});
+    return all;
+}
 
 }  // namespace
 
@@ -109,12 +119,11 @@ const Member* TableLogNode::member(Id node) const {
 }
 
 std::vector<LogMember> TableLogNode::members() const {
-    std::vector<LogMember> members;
-    if (log_ == nullptr) return members;
-    for (const auto& member : log_->core().members()) {
-        members.push_back({member.id, member.process.url});
-    }
-    return members;
+    return log_ ? as_log_members(log_->core().members()) : std::vector<LogMember>();
+}
+
+std::vector<LogMember> TableLogNode::lost_members() const {
+    return log_ ? as_log_members(log_->core().lost_members()) : std::vector<LogMember>();
 }
 
 LogNode::Id TableLogNode::id() const {
@@ -147,17 +156,18 @@ std::string TableLogNode::url(Id node) const {
 
 bool TableLogNode::hand_over() {
     if (log_ == nullptr) return false;
-    const bool is_owner = log_->is_owner();
     log_->leave();
-    return is_owner;
+    return true;
 }
 
 // ---- Requests ----------------------------------------------------------------------------------
 
-TableLogHandler::TableLogHandler(TableLogNode& node)
-    : JSONRequestHandler("auction_service"), node_(node) {
+TableLogHandler::TableLogHandler(Scheduler& scheduler, TableLogNode& node)
+    : JSONRequestHandler("auction_service"), scheduler_(scheduler), node_(node) {
     route("GET", "/raft/status", internal(AnsweredBy::receiver), &TableLogHandler::status);
     route("GET", "/raft/members", internal(AnsweredBy::receiver), &TableLogHandler::members);
+    route("DELETE", "/raft/members/<id>", internal(AnsweredBy::receiver),
+          &TableLogHandler::remove_member);
 }
 
 Response TableLogHandler::status(const JSONRequest&) {
@@ -176,6 +186,7 @@ Response TableLogHandler::status(const JSONRequest&) {
     for (const char* name : {"commit_index", "applied_index", "last_index"}) {
         body[name] = node_.applied_index();
     }
+    for (const auto& member : node_.lost_members()) body["lost_members"].push_back(member.id);
     return JSONResponse(200, body);
 }
 
@@ -185,7 +196,32 @@ Response TableLogHandler::members(const JSONRequest& request) {
     for (const auto& member : node_.members()) {
         list.push_back({{"id", member.id}, {"url", member.url}, {"role", "voter"}});
     }
+    for (const auto& member : node_.lost_members()) {
+        list.push_back({{"id", member.id}, {"url", member.url}, {"role", "lost"}});
+    }
     return JSONResponse(200, {{"members", list}});
+}
+
+bool TableLogHandler::is_lost(LogNode::Id id) const {
+    const auto lost = node_.lost_members();
+    return std::any_of(lost.begin(), lost.end(), [id](const auto& one) { return one.id == id; });
+}
+
+Task<Response> TableLogHandler::remove_member(JSONRequest request) {
+    require_from_service(request);
+    const auto id = parse_number<LogNode::Id>(request.path_parameter("id")).value_or(0);
+    if (!node_.url(id).empty()) {
+        throw HTTPError(409,
+                        "this machine has used the database within the last minute; stop it, or "
+                        "try again in a minute if it has crashed");
+    }
+    if (!is_lost(id)) throw HTTPError(404, "no such member");
+    for (int check = 0; check < removal_checks && is_lost(id); ++check) {
+        node_.forget(id);
+        co_await pause_ms(scheduler_, removal_check_ms);
+    }
+    if (is_lost(id)) throw HTTPError(504, "the database has not confirmed the removal; ask again");
+    co_return members(request);
 }
 
 }  // namespace gavel::table_log

@@ -48,6 +48,12 @@ class TableLogNode : public LogNode {
     }
 
     const std::string& log_id() const { return log_id_; }
+    // After hand_over(): this process is no member any more.
+    bool has_left() const { return log_->core().has_left(); }
+    // The processes that have neither written for a minute nor left. Empty until the log is open.
+    std::vector<LogMember> lost_members() const;
+    // REQUIRES: one of lost_members()
+    void forget(Id member) { log_->forget(member); }
 
   private:
     Task<> open_when_reachable();
@@ -68,18 +74,22 @@ class TableLogNode : public LogNode {
 
 // The state of the log, in the form in which Raft nodes report theirs:
 //
-//     GET /raft/status    role, epoch (`term`), owner (`leader_id`) and indexes
-//     GET /raft/members
+//     GET    /raft/status         role, epoch (`term`), owner (`leader_id`), indexes, lost members
+//     GET    /raft/members
+//     DELETE /raft/members/<id>   removes a lost member
 //
 // Loop thread only. Borrows the node.
 class TableLogHandler : public JSONRequestHandler {
   public:
-    explicit TableLogHandler(TableLogNode& node);
+    TableLogHandler(Scheduler& scheduler, TableLogNode& node);
 
   private:
     Response status(const JSONRequest& request);
     Response members(const JSONRequest& request);
+    Task<Response> remove_member(JSONRequest request);
+    bool is_lost(LogNode::Id id) const;
 
+    Scheduler& scheduler_;
     TableLogNode& node_;
 };
 
