@@ -39,7 +39,7 @@ gavel_library(gavel_auction MIXED FOLDER auction/api auction/api/invoices auctio
   auction/api/guests auction/api/seats
   auction/api/cards auction/api/codes LINKS gavel_auction_cards gavel_zones)
 
-gavel_library(gavel_accounts LIGHT FOLDER accounts accounts/sign_in accounts/delivery accounts/mails
+gavel_library(gavel_accounts LIGHT FOLDER accounts accounts/alarms accounts/sign_in accounts/delivery accounts/mails
   accounts/records accounts/release_0_2
   LINKS gavel_contract gavel_mail gavel_web gavel_zones)
 gavel_library(gavel_bidding NORMAL FOLDER bidding LINKS gavel_contract)

@@ -92,6 +92,7 @@ AccountsService::AccountsService(Host& host, ServiceClient& auctions, Options op
       pushes_({host, directory_, options.secrets.front(), options.push_contact,
                options.allow_private_endpoints}),
       deliveries_({host, directory_, links_, pushes_, mailer_, options.public_url}),
+      alarms_({host, directory_, mailer_, options.public_url}),
       audit_copier_(options.other_machines
                         ? std::make_unique<AuditCopier>(host.loop(), disk_, options.other_machines)
                         : nullptr) {
@@ -108,6 +109,7 @@ AccountsService::AccountsService(Host& host, ServiceClient& auctions, Options op
     router().include(sign_in_.router());
     router().include(pushes_.router());
     router().include(deliveries_.router());
+    router().include(alarms_.router());
     router().decorate_all(std::bind_front(&AccountsService::choose_machine, this));
     add_health_routes([this] {
         if (token_keeper_ && !token_keeper_->is_ready()) {

@@ -15,6 +15,7 @@
 #include "common/runtime/retention_clock.h"
 #include "common/runtime/task.h"
 #include "common/storage/exclusive_database.h"
+#include "services/accounts/alarms/alarm_handler.h"
 #include "services/accounts/audit_copier.h"
 #include "services/accounts/delivery/delivery_handler.h"
 #include "services/accounts/delivery/refresh_token_keeper.h"
@@ -47,10 +48,12 @@ namespace gavel::accounts {
 //   POST /mails, /pushes {id, account, kind, notices}
 //                                     {result, reason}: sent, skipped, refused, deferred or failed
 //   POST /mails/reminders {accounts}  {reminded}: those with an address
+//   POST /alarms                      see AlarmHandler
 //   POST /audit {rows}; GET /audit/rows?after=    204; {rows, last} for another machine
 //   GET /backup                       a copy of the database, without deleted content
 //   /mails/server, /mails/test, /unsubscribe/<key>, /push, GET /audit: as below /api
 //   PUT /sign_in/<account>, POST /messages: for a cluster that still has release 0.2
+//   POST /mails/backup: for a backup service of release 0.6
 class AccountsService : public JSONRequestHandler {
   public:
     // Calls back with true once the process has read the settings of the house, or with false if it
@@ -137,6 +140,7 @@ class AccountsService : public JSONRequestHandler {
     SignInHandler sign_in_;
     PushHandler pushes_;
     DeliveryHandler deliveries_;
+    AlarmHandler alarms_;
     const std::unique_ptr<AuditCopier> audit_copier_;          // null without other machines
     nlohmann::json borrowed_ways_ = nlohmann::json::object();  // those of the first machine
     std::uint64_t audit_rows_ = 0;
