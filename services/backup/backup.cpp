@@ -61,6 +61,9 @@ class BackupRun {
         backup_.setting_names = setting_names_;
         backup_.time = utc_text(LinuxHost().wall_clock_us() / 1'000'000, "%Y-%m-%dT%H:%M:%SZ");
         find_log();
+        if (std::ranges::count(setting_names_, "ACCESS") == 0 && origin_.requires_accounts()) {
+            backup_.setting_names.emplace_back("ACCESS");
+        }
         const bool keeps_accounts = keeps_database("accounts");
         if (!keeps_accounts) copy_accounts();
         if (!keeps_database("history")) copy_history();

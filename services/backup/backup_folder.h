@@ -72,7 +72,7 @@ struct Backup {
     // Subfolders with the log that this folder had before it continued with a state.
     std::vector<std::string> earlier;
     // The settings that the operator must enter again after a restore. Their values are in no
-    // backup.
+    // backup. "ACCESS" means that the house requires accounts, which a restore sets by itself.
     std::vector<std::string> setting_names;
 
     // Of `time`; 0 if that is not a time.

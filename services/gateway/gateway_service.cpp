@@ -35,7 +35,8 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
       status_({host, view_, hub_, services_behind(clients)}),
       health_({host, cluster_, status_, clients.auctions, clients.accounts,
                client_named(clients.listed, "notifier service"), clients.setup.service,
-               clients.watched.coordinators, [this] { return readiness().status == 200; }}),
+               clients.watched.coordinators, [this] { return readiness().status == 200; },
+               clients.watched.own_node}),
       audit_(loop_, clients.accounts),
       go_(loop_, view_, writes_, clients.history, audit_),
       lookup_(clients.auctions),
@@ -81,12 +82,12 @@ Response GatewayService::readiness() const {
 
 std::vector<GatewayStatus::Service> GatewayService::services_behind(const Clients& clients) {
     std::vector<GatewayStatus::Service> services = {{"auction service", clients.auctions},
-                                                    {"bidding service", clients.bidding, true},
+                                                    {"bidding service", clients.bidding},
                                                     {"history service", clients.history}};
     for (const auto& service : clients.listed) services.push_back(service);
     if (clients.accounts != nullptr) {
         services.push_back(
-            {"accounts service", *clients.accounts, false, !clients.watched.is_accounts_optional});
+            {"accounts service", *clients.accounts, !clients.watched.is_accounts_optional});
     }
     return services;
 }

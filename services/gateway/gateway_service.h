@@ -52,6 +52,7 @@ class GatewayService : public JSONRequestHandler {
         std::vector<ClusterStatus::Node> coordinators;  // each with a client of its own
         // See GatewayStatus::Service::is_configured.
         bool is_accounts_optional;
+        std::function<std::uint64_t()> own_node;  // see HealthWatch::Parts
     };
     struct Clients {
         ServiceClient& auctions;

@@ -270,10 +270,12 @@ Task<bool> WebhookRegistry::replace_copy(std::string settings) {
     std::vector<Webhook> webhooks;
     std::optional<std::uint64_t> timed_numbers_index;
     bool is_waiting = false;
+    bool holds_results = false;
     try {
         const auto answer = parse_json(settings);
         settings_index = answer.at("settings_index");
         webhooks = webhooks_in(answer.at("settings"));
+        holds_results = answer.contains("holds_results");
         if (answer.contains("restore")) {
             is_waiting = answer["restore"].at("waiting");
             for (Webhook& webhook : webhooks) follow_restore(webhook, answer["restore"]);
@@ -296,10 +298,22 @@ Task<bool> WebhookRegistry::replace_copy(std::string settings) {
         });
     const auto count = co_await replacement;
     if (!count.ok()) throw HTTPError(refusal_for(count));
-    if (settings_index >= settings_index_) holds_messages_ = is_waiting;
+    if (settings_index >= settings_index_) holds_messages_ = is_waiting || holds_results;
+    if (holds_results && !is_awaiting_release_) tasks_.add(await_release());
     settings_index_ = settings_index;
     count_ = count.value;
     co_return true;
+}
+
+// The hold after a start ends without an entry in the log, so the feed does not announce its end.
+Task<> WebhookRegistry::await_release() {
+    constexpr std::int64_t ask_again_ms = 1'000;
+    is_awaiting_release_ = true;
+    do {
+        co_await pause_ms(parts_.scheduler, ask_again_ms);
+        co_await try_refresh();
+    } while (holds_messages_);
+    is_awaiting_release_ = false;
 }
 
 Task<> WebhookRegistry::set(std::int64_t id, std::string value, When when) {

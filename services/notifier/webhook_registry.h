@@ -74,7 +74,7 @@ class WebhookRegistry : public FeedView {
     Task<> begin_timed_numbers();
     // The log has a webhook, or the transport of mails or push messages.
     bool has_receivers() const { return has_receivers_; }
-    // The house waits after a restore, or the registry does not know yet whether it does.
+    // The house waits after a restore or holds its results, or the registry does not know that yet.
     bool holds_messages() const { return holds_messages_; }
 
     // ---- FeedView ----
@@ -93,6 +93,7 @@ class WebhookRegistry : public FeedView {
     Task<> set(std::int64_t id, std::string value, When when);
     // False if the settings are from before a change that the copy has.
     Task<bool> replace_copy(std::string settings);
+    Task<> await_release();
     Task<> refresh_and_apply(FeedPage page, std::function<void(bool)> done);
 
     // A publication writes the store's changes to the log. Only one runs at a time, so that the
@@ -111,6 +112,7 @@ class WebhookRegistry : public FeedView {
     bool has_published_ = false;
     bool has_receivers_ = false;
     bool holds_messages_ = true;
+    bool is_awaiting_release_ = false;
     bool has_timed_numbers_ = false;
     std::vector<Completion<Refusal>> to_publish_;  // wait for the end of the next publication
     Tasks tasks_;

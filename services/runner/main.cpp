@@ -239,7 +239,7 @@ DataFiles data_files(const Settings& settings) {
 std::string backup(BackupOptions options, bool is_offline) {
     const Environment environment;
     Settings settings = Settings::read(environment);
-    options.setting_names = names_for_backup(environment);
+    options.setting_names = names_for_backup(environment, settings.access);
     const DataFiles files = data_files(settings);
     if (!is_offline) settings.read_secrets();
     become_user_for_backup(options.folder, files);

@@ -11,6 +11,7 @@
 #include "common/http/json_request.h"
 #include "common/logging/logging.h"
 #include "services/contract/mail_texts.h"
+#include "services/gateway/backend/bidding_detour.h"
 #include "services/gateway/route_table.h"
 #include "services/runner/machine.h"
 #include "services/settings/house/house_settings.h"
@@ -150,7 +151,8 @@ ServiceClient& Process::client_for(const JSONRequestHandler* local, const Servic
 
 ServiceClient* Process::coordinator_client() {
     if (settings_.coordinator_urls.empty()) return nullptr;
-    return &cluster_client("coordinator", settings_.coordinator_urls);
+    return &cluster_client("coordinator", settings_.coordinator_urls,
+                           ClusterView::Kind::equal_nodes);
 }
 
 std::vector<gateway::GatewayStatus::Service> Process::listed_clients() {
@@ -205,13 +207,31 @@ ServiceClient& Process::auctions_client() {
 }
 
 ServiceClient& Process::cluster_client(const std::string& service,
-                                       const std::vector<ServiceURL>& urls) {
+                                       const std::vector<ServiceURL>& urls,
+                                       ClusterView::Kind kind) {
     std::vector<ClusterServiceClient::Node> nodes;
+    std::string addresses;
     for (const auto& url : urls) {
         nodes.push_back({"http://" + url.authority(), connect(url)});
+        addresses += url.authority() + ',';
     }
-    clients_.push_back(
-        std::make_unique<ClusterServiceClient>(service, std::move(nodes), loop_, host_.random()));
+    std::shared_ptr<ClusterView>& view = cluster_views_[addresses];
+    if (view == nullptr) {
+        std::vector<std::unique_ptr<ServiceClient>> asked;
+        asked.reserve(urls.size());
+        for (const auto& url : urls) asked.push_back(connect(url));
+        view = std::make_shared<ClusterView>(loop_, kind, std::move(asked));
+    }
+    clients_.push_back(std::make_unique<ClusterServiceClient>(service, std::move(nodes), loop_,
+                                                              host_.random(), view));
+    return *clients_.back();
+}
+
+ServiceClient& Process::bidding_client() {
+    ServiceClient& bidding = batching_client_for(bidding_.get(), settings_.bidding_url);
+    if (bidding_ != nullptr) return bidding;
+    ServiceClient& auctions = auctions_client();
+    clients_.push_back(std::make_unique<gateway::BiddingDetour>(loop_, bidding, auctions));
     return *clients_.back();
 }
 
@@ -233,7 +253,8 @@ gateway::GatewayService::Watched Process::watched_parts() {
         coordinators.push_back({url.authority(), &client_for(nullptr, url)});
     }
     const bool knows_accounts = accounts_ || !is_unset(row_of(Service::accounts).url_setting);
-    return {std::move(coordinators), !knows_accounts && settings_.access == AccessMode::open};
+    return {std::move(coordinators), !knows_accounts && settings_.access == AccessMode::open,
+            [this] { return auction_node_ ? auction_node_->id() : 0; }};
 }
 
 std::vector<std::string> Process::plain_peers() const {
@@ -333,7 +354,7 @@ Task<> Process::stop() {
     // election time-out. For new settings all nodes restart, so none can take over.
     const bool hands_over =
         !is_restarting_ && auction_node_ && auction_node_->hand_over_leadership();
-    const Condition has_handed_over = [this] { return !auction_node_->leads(); };
+    const Condition has_handed_over = [this] { return auction_node_->has_handed_over(); };
     if (hands_over) co_await wait_until(has_handed_over, handover_checks);
     for (const auto& server : servers_) server->shut_down();
     if (auctions_in_memory_) auctions_in_memory_->shut_down();

@@ -10,6 +10,7 @@
 
 #include "common/host/host.h"
 #include "common/http/client/batching.h"
+#include "common/http/client/cluster_view.h"
 #include "common/http/client/service_client.h"
 #include "common/http/server/client_limits.h"
 #include "common/http/server/middleware.h"
@@ -79,8 +80,10 @@ class Process {
     bool is_unset(const char* setting) const;
     // Null without coordinators.
     ServiceClient* coordinator_client();
-    // For several nodes with one leader.
-    ServiceClient& cluster_client(const std::string& service, const std::vector<ServiceURL>& urls);
+    // For a service with several nodes.
+    ServiceClient& cluster_client(const std::string& service, const std::vector<ServiceURL>& urls,
+                                  ClusterView::Kind kind = ClusterView::Kind::with_leader);
+    ServiceClient& bidding_client();
     // Null when the auction service does not run in this process.
     const JSONRequestHandler* auction_handler() const;
     // The auction service has several nodes, none of them in this process.
@@ -149,6 +152,7 @@ class Process {
     const std::int64_t started_us_;
     const RequestGuard guard_;
     const RequestGuard service_guard_;
+    std::map<std::string, std::shared_ptr<ClusterView>> cluster_views_;  // by the nodes' addresses
     // Each service is created after the services that it calls, and destroyed before them.
     std::vector<std::unique_ptr<ServiceClient>> clients_;
     // At most one of these two is set.

@@ -219,10 +219,9 @@ void Process::make_gateway() {
     gateway_ = std::make_unique<gateway::GatewayService>(
         host_,
         gateway::GatewayService::Clients{
-            auctions_client(), batching_client_for(bidding_.get(), settings_.bidding_url),
-            client_for(history_.get(), settings_.history_url), listed_clients(), coordinator,
-            &client_for(accounts_.get(), settings_.accounts_url), settings_.access,
-            settings_.public_url, settings_.secrets_dir, settings_.start_lines(),
+            auctions_client(), bidding_client(), client_for(history_.get(), settings_.history_url),
+            listed_clients(), coordinator, &client_for(accounts_.get(), settings_.accounts_url),
+            settings_.access, settings_.public_url, settings_.secrets_dir, settings_.start_lines(),
             settings_.public_peers(), make_setup_service(), encryption, watched_parts(),
             settings_.secrets.cluster, bidding_ != nullptr ? bidding_->bypass() : nullptr},
         auction_nodes(),

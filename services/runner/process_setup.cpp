@@ -31,8 +31,7 @@ void Process::follow_house_settings() {
         host_, setup_parts_->environment, settings_, auctions, auction_node_.get(),
         std::bind_front(&Process::apply_settings, this), restart});
     setup_agent_ = std::make_unique<SetupAgent>(
-        SetupAgent::Parts{host_, settings_, *house_settings_, auction_node_.get(), auctions,
-                          client_for(accounts_.get(), settings_.accounts_url)});
+        SetupAgent::Parts{host_, settings_, *house_settings_, auction_node_.get(), auctions});
     if (settings_.service == Service::backup) {
         listen_to_services(*setup_agent_, settings_.backup_port,
                            [this](MetricsPage& page) { setup_agent_->append_to(page); });

@@ -4,6 +4,7 @@
 
 #include "common/base/crypto.h"
 #include "common/base/json.h"
+#include "common/http/client/forwarding.h"
 #include "common/http/invalid_field.h"
 #include "common/metrics/metrics_page.h"
 #include "services/accounts/mails/recipient.h"
@@ -69,8 +70,8 @@ SetupAgent::SetupAgent(const Parts& parts)
         const auto is_responsible = [node = parts.node] {
             return node == nullptr || node->leads();
         };
-        backups_ = std::make_unique<BackupSchedule>(BackupSchedule::Parts{
-            parts.host, parts.house, parts.auctions, parts.accounts, is_responsible});
+        backups_ = std::make_unique<BackupSchedule>(
+            BackupSchedule::Parts{parts.host, parts.house, parts.auctions, is_responsible});
     } else if (settings.runs(Service::gateway) && !settings.backup_dir.empty() &&
                !settings.backup_url) {
         service_logger("gavel")->warn(
@@ -126,6 +127,14 @@ SetupReport SetupAgent::report() {
         report.off_site = backups_->describe_off_site();
     }
     return report;
+}
+
+Task<std::optional<bool>> SetupAgent::has_operator_address() const {
+    const ServiceResult result =
+        co_await parts_.auctions.call(by_house("GET", "/house_setup/operators"));
+    const nlohmann::json found = try_parse_json(result.response.body);
+    if (!found.contains("addressed")) co_return std::nullopt;
+    co_return !found["addressed"].empty();
 }
 
 Response SetupAgent::send_report(const JSONRequest&) {

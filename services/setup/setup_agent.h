@@ -33,7 +33,6 @@ class SetupAgent : public JSONRequestHandler {
         HouseSettings& house;
         AuctionNode* node;  // null if this process has none
         ServiceClient& auctions;
-        ServiceClient& accounts;
     };
 
     explicit SetupAgent(const Parts& parts);
@@ -42,6 +41,8 @@ class SetupAgent : public JSONRequestHandler {
     SetupAgent& operator=(const SetupAgent&) = delete;
 
     SetupReport report();
+    // Mails about problems reach somebody. Nothing if the auction service cannot tell.
+    Task<std::optional<bool>> has_operator_address() const;
     // Cancels running tests and backups.
     void shut_down();
     void append_to(MetricsPage& page) const;

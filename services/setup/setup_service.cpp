@@ -250,10 +250,13 @@ Task<Response> SetupService::pass_to(SetupPart part, JSONRequest request) {
 
 Task<Response> SetupService::read() {
     co_await parts_.house.refresh();
+    const std::optional<bool> has_address = co_await parts_.agent.has_operator_address();
     const SetupReports reports = co_await ask_processes();
     finish_start();
     advance_start(reports);
-    co_return JSONResponse(200, describe(reports));
+    nlohmann::json setup = describe(reports);
+    if (has_address) setup["has_operator_address"] = *has_address;
+    co_return JSONResponse(200, setup);
 }
 
 Task<Response> SetupService::list_problems() {

@@ -53,10 +53,10 @@ struct Cluster {
             GatewayService::Clients{.auctions = auctions,
                                     .bidding = bidding,
                                     .history = history,
-                                    .listed = {{"notifier service", notifier, false, false}},
+                                    .listed = {{"notifier service", notifier, false}},
                                     .setup = {&setup},
                                     .encryption = encryption,
-                                    .watched = {{}, true}},
+                                    .watched = {{}, true, nullptr}},
             [list] { return list; });
     }
     auto ask(const Headers& headers = testing::as_operator()) const {

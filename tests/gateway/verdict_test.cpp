@@ -14,8 +14,8 @@
 namespace gavel::gateway {
 namespace {
 
-// A letter for each node: `L` leads, `f` follows, `c` knows no leader, `d` has a full disk, `x` is
-// lost, `X` is a lost leader, and `j` is a lost learner.
+// A letter for each node: `L` leads, `f` follows, `c` knows no leader, `d` has a full disk, `h` a
+// hung one, `x` is lost, `X` is a lost leader, and `j` is a lost learner.
 HealthFacts facts_of_nodes(std::string_view letters) {
     HealthFacts facts;
     facts.is_auction_service_ready = true;
@@ -25,7 +25,8 @@ HealthFacts facts_of_nodes(std::string_view letters) {
                                .is_voter = letter != 'j',
                                .is_leader = letter == 'L' || letter == 'X',
                                .knows_leader = letter != 'c',
-                               .has_full_disk = letter == 'd'});
+                               .has_full_disk = letter == 'd',
+                               .has_hung_disk = letter == 'h'});
     }
     return facts;
 }
@@ -37,6 +38,28 @@ std::string verdict_on(const HealthFacts& facts) {
         text += " " + code + (subject.empty() ? "" : ":" + subject);
     }
     return text;
+}
+
+TEST_CASE("a hung disk is a problem, also while its node confirms reads") {
+    HealthFacts alone = facts_of_nodes("h");
+    alone.is_leader_confirmed = true;
+    CHECK(verdict_on(alone) == "down disk_hangs");
+    CHECK(verdict_on(facts_of_nodes("Lfh")) == "degraded node_disk_hangs:3");
+    CHECK(verdict_on(facts_of_nodes("Lhh")) ==
+          "down disk_hangs node_disk_hangs:2 node_disk_hangs:3");
+}
+
+TEST_CASE("problems are mailed by the leader's machine, or else by the first that answers") {
+    const auto senders = [](std::string_view letters) {
+        std::string names;
+        const auto nodes = facts_of_nodes(letters).nodes;
+        for (const auto& node : nodes) names += mails_problems(nodes, node.name) ? node.name : "";
+        return names;
+    };
+    CHECK(senders("L") == "1");
+    CHECK(senders("fLf") == "2");
+    CHECK(senders("Xcc") == "2");
+    CHECK(senders("xxc") == "3");
 }
 
 TEST_CASE("Raft needs a leader, and a majority of voters with room on their disks") {

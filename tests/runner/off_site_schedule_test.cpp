@@ -39,6 +39,24 @@ SettingValues after_change(const nlohmann::json& change) {
         .page_values();
 }
 
+TEST_CASE("an off-site copy needs attention by the age of what it lacks, not by one failure") {
+    OffSiteRecord record = OffSiteRecord::from_text("", "subject", noon);
+    record.begin_copy({7}, noon);
+    record.finish_copy();
+    const std::int64_t changed_s = noon + one_hour;
+    record.note_house({7}, changed_s);
+    record.copies.note_attempt({"unreachable", ""}, changed_s);
+    CHECK_FALSE(record.needs_attention(changed_s + one_day, 15));  // it lacks nothing
+    record.note_house({8}, changed_s + 1);
+    CHECK_FALSE(record.needs_attention(changed_s + 45, 15));
+    CHECK(record.needs_attention(changed_s + 46, 15));
+    record.copies.note_attempt({}, changed_s);  // as during a slow upload
+    CHECK_FALSE(record.needs_attention(changed_s + 615, 15));
+    CHECK(record.needs_attention(changed_s + 616, 15));
+    record.trial.failure = {"damaged", ""};
+    CHECK(record.needs_attention(changed_s, 15));
+}
+
 TEST_CASE("backup pace: 15 seconds with a repository or in a busy house, unless another is set") {
     BackupPace pace;
     CHECK(pace.interval_s({}, false, noon) == one_hour);

@@ -86,6 +86,25 @@ TEST_CASE("off-site: a generation that went on after its successor began is a co
     CHECK(conflict_in(all).starts_with("the old server went on"));
 }
 
+TEST_CASE("off-site: a server's successors are the generations of later restores") {
+    Snapshots all{original("a1", 100, 10), successor("b1", 600, 12), successor("c1", 700, 12, "c")};
+    CHECK(successors_of(original("", 0, 90), all) == std::set<std::string>{"b", "c"});
+    CHECK(successors_of(successor("", 0, 90), all).empty());
+    all.back().began_s = 650;  // the same backup was restored once more
+    CHECK(successors_of(successor("", 0, 90), all) == std::set<std::string>{"c"});
+    CHECK(successors_of(successor("", 0, 90, "c"), all).empty());
+}
+
+TEST_CASE("off-site: a restore has left out the latest copy with further entries") {
+    const Snapshot house = successor("", 0, 40);
+    Snapshots all{original("a1", 100, 10)};
+    CHECK_FALSE(left_out_of(house, all));
+    all.insert(all.end(), {original("a3", 550, 30), original("a2", 510, 11)});
+    CHECK(left_out_of(house, all) == original("a3", 550, 30));
+    all.push_back(successor("b1", 600, 40));
+    CHECK_FALSE(left_out_of(house, all));
+}
+
 TEST_CASE("off-site: two restores of one generation are a fork") {
     const Snapshots all{original("a1", 100, 10), successor("b1", 600, 12),
                         successor("c1", 700, 14, "c")};
@@ -150,6 +169,15 @@ TEST_CASE("off-site: a message quotes restic without the secrets") {
     CHECK(
         error_in(R"({"code":12,"message":"Fatal: wrong password or no key found"})", {}).cause() ==
         "wrong_password");
+}
+
+TEST_CASE("off-site: a cap on requests or downloads is not a full storage") {
+    const auto cause = [](const std::string& reason) {
+        return error_in("Fatal: List(key): " + reason + '\n', {}).cause();
+    };
+    CHECK(cause("Transaction cap exceeded, see the Caps & Alerts page") == "request_cap");
+    CHECK(cause("download bandwidth or transaction (Class B) cap exceeded") == "request_cap");
+    CHECK(cause("Cannot upload files, storage cap exceeded") == "storage_full");
 }
 
 TEST_CASE("off-site: restic may retry scattered failures, but not lasting ones") {

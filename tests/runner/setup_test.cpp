@@ -111,18 +111,13 @@ TEST_CASE("backup schedule: hourly after a change, at once after a sale, and els
     CHECK_FALSE(record.needs_verification(last + 24 * hour - 1));
     CHECK(record.needs_verification(last + 24 * hour));
 
-    CHECK_FALSE(record.needs_mail(last));
     record.failed_s = last;
     CHECK_FALSE(record.needs_backup({8, 2}, last + limits::backup_retry_seconds - 1, hour));
     CHECK(record.needs_backup({7, 1}, last + limits::backup_retry_seconds, hour));
-    CHECK(record.needs_mail(last));
-    record.mailed_s = last;
-    CHECK_FALSE(record.needs_mail(last + 24 * hour - 1));
-    CHECK(record.needs_mail(last + 24 * hour));
 }
 
 TEST_CASE("backup schedule: the record of another folder, or a damaged one, is not used") {
-    const std::string text = BackupRecord{"/saved", "/", {7, 1}, 100, 90, 80}.to_text();
+    const std::string text = BackupRecord{"/saved", "/", {7, 1}, 100, 90}.to_text();
     CHECK(BackupRecord::from_text(text, "/saved").to_text() == text);
     CHECK(BackupRecord::from_text(text, "/other").good_s == 0);
     CHECK(BackupRecord::from_text(text.substr(1), "/saved").good_s == 0);

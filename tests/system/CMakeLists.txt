@@ -16,11 +16,12 @@ if(GAVEL_SANITIZE)  # the other classes need libfaketime, which does not work wi
   set(cases_of_gift_receipts Receipts)
   set(cases_of_large_sales Previews)
   set(cases_of_returning_machines Members)
+  set(cases_of_expiry Expiry)
 endif()
 
 set(left_out load_generator)  # tests/evaluation runs it
 if(GAVEL_SANITIZE)  # all their cases need libfaketime
-  list(APPEND left_out ledger_archive evening restore_wait repetitions ticket_rush)
+  list(APPEND left_out alarms ledger_archive evening restore_wait repetitions ticket_rush)
 endif()
 if(NOT is_release)
   list(APPEND left_out executable)
@@ -64,7 +65,8 @@ endforeach()
 if(NOT GAVEL_SANITIZE)
   foreach(name access backup cluster_script evening mails off_site off_site_faults off_site_restore package
                postgres postgres_restore postgres_settings publish raft_crashes raft_disks raft_members
-               raft_partitions repetitions restore_wait returning_machines scheduled_backups setup tls two_phase)
+               raft_partitions repetitions restore_wait returning_machines scheduled_backups setup tls two_phase
+               two_servers)
     set_property(TEST system_${name} APPEND PROPERTY ENVIRONMENT GAVEL_TEST_PART=main)
     gavel_system_test(${name} SUFFIX _extended ENVIRONMENT GAVEL_TEST_PART=extended)
   endforeach()

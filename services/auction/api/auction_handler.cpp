@@ -6,6 +6,7 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/house_setup_handler.h"
 #include "services/auction/api/mails/handlers.h"
+#include "services/auction/api/repository_handler.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/contract/api/unknown_names.h"
 #include "services/contract/input.h"
@@ -53,7 +54,8 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
     add(announcements_handler(submitter_, people_));
     add(mail_facts_handler(house_));
     add(requests_handler(submitter_));
-    add(house_setup_handler(attachments));
+    add(house_setup_handler(attachments, people_));
+    add(repository_handler(attachments.house()));
     add(accounts_handler(submitter_, people_));
     add(codes_handler(house_));
     add(images_handler(submitter_, image_library_));

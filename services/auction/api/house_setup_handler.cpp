@@ -10,8 +10,11 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/attachments/attachments.h"
+#include "services/auction/attachments/people.h"
 #include "services/auction/attachments/submit_task.h"
+#include "services/auction/book/decisions/restores.h"
 #include "services/contract/house_setup.h"
+#include "services/contract/input.h"
 
 namespace gavel::auction {
 namespace {
@@ -22,9 +25,10 @@ constexpr int setup_attempts = 20;                // while people change at the 
 
 class HouseSetupHandler : public JSONRequestHandler {
   public:
-    explicit HouseSetupHandler(Attachments& attachments)
+    HouseSetupHandler(Attachments& attachments, const People& people)
         : JSONRequestHandler("auction_service"),
           attachments_(attachments),
+          people_(people),
           house_(attachments.house()) {
         const RoutePolicy write = idempotent(internal(AnsweredBy::leader));
         route("GET", "/house_setup", internal(AnsweredBy::node_with_leader),
@@ -79,7 +83,7 @@ class HouseSetupHandler : public JSONRequestHandler {
                                   {"is_busy", is_busy()},
                                   {"log_id", house_.is_current() ? house_.log_id() : ""},
                                   {"generations", book().generations()},
-                                  {"restore_waiting", book().last_restore().is_waiting}});
+                                  {"restore_waiting", waits_for_operator(book())}});
     }
 
     bool is_busy() const {
@@ -94,10 +98,18 @@ class HouseSetupHandler : public JSONRequestHandler {
 
     Response read_operators(const JSONRequest&) {
         std::vector<AccountNumber> operators;
+        nlohmann::json addressed = nlohmann::json::array();
         for (AccountNumber number = 1; number <= book().accounts().last(); ++number) {
-            if (book().accounts().find(number)->is_active_operator()) operators.push_back(number);
+            if (!book().accounts().find(number)->is_active_operator()) continue;
+            operators.push_back(number);
+            const nlohmann::json person = people_.of(number);
+            const std::string email = text_member(person, "email");
+            if (email.empty()) continue;
+            addressed.push_back({{"email", email}, {"language", text_member(person, "language")}});
         }
-        return JSONResponse(200, {{"operators", operators}});
+        return JSONResponse(200, {{"operators", operators},
+                                  {"addressed", addressed},
+                                  {"restore_waiting", book().last_restore().is_waiting}});
     }
 
     Task<Response> change(const JSONRequest& request) {
@@ -169,13 +181,15 @@ class HouseSetupHandler : public JSONRequestHandler {
     }
 
     Attachments& attachments_;
+    const People& people_;
     AuctionHouse& house_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> house_setup_handler(Attachments& attachments) {
-    return std::make_unique<HouseSetupHandler>(attachments);
+std::unique_ptr<JSONRequestHandler> house_setup_handler(Attachments& attachments,
+                                                        const People& people) {
+    return std::make_unique<HouseSetupHandler>(attachments, people);
 }
 
 }  // namespace gavel::auction

@@ -9,6 +9,7 @@ class JSONRequestHandler;
 namespace gavel::auction {
 
 class Attachments;
+class People;
 
 // The routes by which other services read and change the settings of the house:
 //
@@ -18,9 +19,11 @@ class Attachments;
 //     PUT /house_setup/sessions/HASH     notes that this cookie came from a setup link
 //     GET /house_setup/sessions/HASH     {is_setup_session}
 //     GET /house_setup/progress          {index, closed_sales}, by which backups are scheduled
-//     GET /house_setup/operators         {operators}, the accounts that hear of a failed backup
+//     GET /house_setup/operators         {operators, addressed, restore_waiting}, for the mails
+//                                        about problems; `addressed` has {email, language}
 //
-// A write gets 409 until all nodes know the format. Loop thread only; borrows the attachments.
-std::unique_ptr<JSONRequestHandler> house_setup_handler(Attachments& attachments);
+// A write gets 409 until all nodes know the format. Loop thread only; borrows the arguments.
+std::unique_ptr<JSONRequestHandler> house_setup_handler(Attachments& attachments,
+                                                        const People& people);
 
 }  // namespace gavel::auction

@@ -4,12 +4,26 @@
 
 #include "services/auction/api/answers.h"
 #include "services/auction/api/auction_list.h"
+#include "services/auction/attachments/submit_task.h"
 
 namespace gavel::auction {
+namespace {
+
+Task<> submit_and_pause_at(AuctionHouse* house, Action action) {
+    const LogResult logged = co_await submit_command(*house, std::move(action));
+    if (!logged.outcome) throw HTTPError(answer_for(logged.error));
+    co_await next_turn(house->scheduler());
+}
+
+}  // namespace
 
 void require_caught_up(const AuctionHouse& house) {
     const SubmitError missing = house.not_caught_up();
     if (missing != SubmitError::none) throw HTTPError(answer_for(missing));
+}
+
+Task<> submit_and_pause(AuctionHouse& house, Action action) {
+    return submit_and_pause_at(&house, std::move(action));
 }
 
 LedgerRead::LedgerRead(SaleId id, const SalesWithLedgers* sales) : id_(id) {

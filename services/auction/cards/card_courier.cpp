@@ -245,7 +245,7 @@ void CardCourier::want_card_checks() {
 }
 
 void CardCourier::plan() {
-    const bool is_owner = is_on() && house_.is_caught_up_owner();
+    const bool is_owner = is_on() && house_.is_caught_up_owner() && !house_.holds_results();
     for (auto& [key, job] : jobs_) {
         job.is_wanted = false;
         if (!is_owner) job.earlier = Stripe::Earlier::unknown;

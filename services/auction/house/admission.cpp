@@ -144,7 +144,7 @@ std::optional<Outcome> final_outcome(const AuctionBook& book, const Command& com
         changed->index = book.last_index();
         return changed;
     }
-    if (book.last_restore().is_waiting && must_wait_for_restore(book, command)) {
+    if (waits_for_operator(book) && must_wait_for_restore(book, command)) {
         return Outcome{.index = book.last_index(), .code = OutcomeCode::restore_waiting};
     }
     if (command.idempotency) return std::nullopt;

@@ -7,6 +7,7 @@
 
 #include "common/base/mutant.h"
 #include "common/logging/logging.h"
+#include "services/auction/book/decisions/restores.h"
 #include "services/auction/book/heads.h"
 #include "services/auction/book/persons/key_forms.h"
 #include "services/contract/limits.h"
@@ -110,7 +111,10 @@ void AuctionHouse::owner_changed() {
     }
     if (owns_log_ && owned_epoch_ == log_->epoch()) return;
     owns_log_ = true;
+    if (owned_epoch_ != log_->epoch()) wanted_listing_.cancel();
     owned_epoch_ = log_->epoch();
+    // After an election, log time is running already.
+    if (!clock_.is_running()) wanted_listing_.start(scheduler().now_us());
     clock_.own();
     expiry_.reset();
     watch_time();  // the same epoch continues after the log was out of reach
@@ -121,7 +125,21 @@ std::uint8_t AuctionHouse::rules_version() const {
         {live_.book().rules_version(), common_rules_, Command::oldest_rules_in_cluster});
 }
 
+// A caller whose coordinator has fallen silent repeats its write at another one. If the first has
+// prepared the transaction, that holds the write's key until its deadline. An abort is always safe:
+// if the commit comes first, the repetition gets its outcome.
+void AuctionHouse::abort_abandoned_try(const Command& prepare) {
+    constexpr std::int64_t abandoned_after_us = 300'000;
+    const TransactionTable& transactions = live_.book().transactions();
+    const std::string* const holder = transactions.holds_key_of(prepare);
+    if (holder == nullptr || transactions.first_outcome(prepare)) return;
+    if (clock_.now_us() - transactions.find(*holder)->began_us < abandoned_after_us) return;
+    submit({.action = AbortTransaction{*holder, "its caller has repeated it"}},
+           [](SubmitError, const Outcome*) {});  // after a refusal, the deadline ends it
+}
+
 void AuctionHouse::submit(Command command, Done done) {
+    if (command.action.is<PrepareTransaction>() && owns_log_) abort_abandoned_try(command);
     if (owns_log_ && lock_queue_.keep_if_locked(command, done)) return;
     command.rules_version = rules_version();
     if (command.rules_version < format_version &&
@@ -414,7 +432,16 @@ void AuctionHouse::watch_time() {
         announce_dispute();
         correct_clock();
     }
+    expiry_->pause_until(results_held_until_us());
     expiry_->schedule_next();
+}
+
+std::int64_t AuctionHouse::results_held_until_us() const {
+    constexpr std::int64_t unlimited_us = 100LL * 365 * 86'400 * 1'000'000;
+    const std::int64_t now_us = host_.loop().now_us();
+    if (is_superseded(live_.book())) return now_us + unlimited_us;
+    const std::int64_t until_us = wanted_listing_.hold_until_us();
+    return now_us < until_us && RepositoryState::of(live_.book()).is_in_use ? until_us : 0;
 }
 
 void AuctionHouse::note_time_before_start() {
@@ -509,8 +536,9 @@ void AuctionHouse::correct_clock() {
             "the clock was corrected by {} s; auctions keep the end that was announced, and new "
             "ones their remaining time",
             change_us / 1'000'000);
-    // A cluster starts from the earlier of two clocks, which can hide an outage until now.
-    const bool was_outage = has_replicas() && change_us >= limits::short_outage_us;
+    // Nobody could bid in the time that the clock has skipped. A cluster also starts from the
+    // earlier of two clocks, which can hide an outage until now.
+    const bool was_outage = change_us >= limits::short_outage_us;
     const auto hold_ended = [this, was_outage](SubmitError, const Outcome* outcome) {
         if (outcome == nullptr || !was_outage || !expiry_) return;
         const std::int64_t now_us = live_.book().time_us();

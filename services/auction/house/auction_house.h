@@ -25,6 +25,7 @@
 #include "services/auction/house/feed_backfill.h"
 #include "services/auction/house/live_book.h"
 #include "services/auction/house/lock_queue.h"
+#include "services/auction/house/repository_state.h"
 
 namespace gavel::auction {
 
@@ -134,6 +135,13 @@ class AuctionHouse : public StateMachine {
     // Sets the newest rules that all nodes know; 0 while one of them has not answered.
     void set_common_rules(std::uint8_t version) { common_rules_ = version; }
 
+    WantedListing& wanted_listing() { return wanted_listing_; }
+    // The house may have been restored elsewhere, so it ends no lot, sends no message and calls no
+    // payment provider: for a moment after its start, and while it is superseded.
+    bool holds_results() const { return host_.loop().now_us() < results_held_until_us(); }
+    // Call it when that may have ended without an entry in the log.
+    void watch_time();
+
     // `changed` is called when the book has changed, or has become current, before any caller gets
     // an outcome.
     void on_change(std::function<void()> changed) { on_change_ = std::move(changed); }
@@ -164,6 +172,7 @@ class AuctionHouse : public StateMachine {
     };
 
     static SubmitError refusal_of(AppendError refusal);
+    void abort_abandoned_try(const Command& prepare);
     void search_and_submit(Command command, const Done& done);
     void recall_and_submit(SaleId sale, Command command, const Done& done);
     void watch_deadlines();
@@ -174,7 +183,7 @@ class AuctionHouse : public StateMachine {
     void apply_command(const LogEntry& entry, std::unique_ptr<Submission> own);
     void log_new_heads();
     void confirm_current();
-    void watch_time();
+    std::int64_t results_held_until_us() const;
     void note_time_before_start();
     ExpiryWatch::Hold hold_after_outage() const;
     void correct_clock();
@@ -222,6 +231,7 @@ class AuctionHouse : public StateMachine {
     std::uint64_t owned_epoch_ = 0;
     LogClock clock_;
     TimerId clock_timer_;
+    WantedListing wanted_listing_;
     std::int64_t last_before_start_us_ = 0;  // log time of the last command before this start
     std::unique_ptr<ExpiryWatch> expiry_;  // set while this process owns the log and has caught up
 

@@ -46,14 +46,16 @@ class ExpiryWatch {
         schedule_next();
     }
 
+    // Until this time of the scheduler, no auction or sale opens or ends. 0 ends the pause.
+    void pause_until(std::int64_t scheduler_us) { paused_until_us_ = scheduler_us; }
+
     // Sets the timer for the next time that the book has. To be called after each applied batch.
     void schedule_next() {
         scheduler_.cancel(timer_);
         timer_ = {};
         const auto due_us = next_expiry_us();
         if (!due_us || expiring_ > 0) return;
-        timer_ = scheduler_.call_at(std::max(clock_.to_scheduler_us(*due_us), not_before_us_),
-                                    [this] { expire_due(); });
+        timer_ = scheduler_.call_at(std::max(*due_us, not_before_us_), [this] { expire_due(); });
     }
 
   private:
@@ -64,23 +66,29 @@ class ExpiryWatch {
         return clock_.now_us() < hold_.until_us ? hold_.ended_until_us : 0;
     }
 
+    // In the scheduler's time.
     std::optional<std::int64_t> next_expiry_us() const {
-        const std::int64_t held = held_us();
         std::optional<std::int64_t> next_us;
-        if (held != 0) next_us = hold_.until_us;
-        for (const auto due_us :
-             {book_.next_due_us(held), book_.transactions().next_deadline_us()}) {
-            if (due_us) next_us = std::min(next_us.value_or(*due_us), *due_us);
-        }
+        const auto include = [&](std::optional<std::int64_t> log_us, std::int64_t earliest_us) {
+            if (!log_us) return;
+            const std::int64_t due_us = std::max(clock_.to_scheduler_us(*log_us), earliest_us);
+            next_us = std::min(next_us.value_or(due_us), due_us);
+        };
+        const std::int64_t held = held_us();
+        if (held != 0) include(hold_.until_us, 0);
+        include(book_.next_due_us(held), paused_until_us_);
+        include(book_.transactions().next_deadline_us(), 0);
         return next_us;
     }
 
     void expire_due() {
         const std::int64_t now_us = clock_.now_us();
         std::vector<Action> actions;
-        for (const AuctionId id :
-             book_.due_auctions(now_us, limits::max_ended_at_once, held_us())) {
-            actions.emplace_back(ExpireAuction{id});
+        if (scheduler_.now_us() >= paused_until_us_) {
+            for (const AuctionId id :
+                 book_.due_auctions(now_us, limits::max_ended_at_once, held_us())) {
+                actions.emplace_back(ExpireAuction{id});
+            }
         }
         for (auto& id : book_.transactions().overdue(now_us, limits::max_ended_at_once)) {
             actions.emplace_back(AbortTransaction{std::move(id), "it was not decided in time"});
@@ -105,6 +113,7 @@ class ExpiryWatch {
     Submit submit_;
     std::size_t expiring_ = 0;        // commands that were submitted and not yet answered
     std::int64_t not_before_us_ = 0;  // after a refusal
+    std::int64_t paused_until_us_ = 0;
     TimerId timer_;
     Lifetime lifetime_;
 };

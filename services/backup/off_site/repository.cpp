@@ -115,10 +115,6 @@ Snapshots Repository::list(const std::stop_token& cancelled) {
     return known_;
 }
 
-std::string Repository::conflict(const std::string& log_id) const {
-    return conflict_in(of_house(known_, log_id));
-}
-
 void Repository::open(const Restic::Call& listing, bool may_create,
                       const std::stop_token& cancelled) {
     try {

@@ -72,9 +72,6 @@ class Repository {
     // That scratch folder. It stays if the process is killed.
     static std::string trial_folder(const std::string& data_dir);
 
-    // conflict_in() for this house, as of the last listing and the copies since then. All
-    // operations but fetch() and an ordinary copy() list the snapshots. It does not block.
-    std::string conflict(const std::string& log_id) const;
     // Why the last listing lacks some snapshots; "" if it has all.
     const std::string& unlisted() const { return unlisted_; }
 

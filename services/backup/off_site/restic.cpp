@@ -192,6 +192,8 @@ Restic::Output Restic::run_once(const Call& call, const std::stop_token& cancell
     arguments.insert(arguments.end(), call.arguments.begin(), call.arguments.end());
     // By default, its S3 library makes ten attempts before restic reports the first failure.
     arguments.insert(arguments.end(), {"--quiet", "--option=s3.retries=3"});
+    // Otherwise it would list two folders at each start, to detect the layout of the repository.
+    arguments.emplace_back("--option=s3.layout=default");
     if (work_folder_.empty()) {
         arguments.emplace_back("--no-cache");
     } else {

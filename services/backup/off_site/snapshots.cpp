@@ -174,6 +174,29 @@ Snapshots history_of(const Snapshot& end, const Snapshots& all) {
     return history;
 }
 
+std::set<std::string> successors_of(const Snapshot& house, const Snapshots& all) {
+    const auto own = std::ranges::find(all, house.generations, &Snapshot::generations);
+    std::set<std::string> ids;
+    for (const Snapshot& one : all) {
+        if (one.generations == house.generations || is_successor(house, one)) continue;
+        const bool is_later_restore = own != all.end() && one.began_s > own->began_s;
+        if (is_successor(one, house) || is_later_restore) {
+            ids.insert(one.generations.rbegin()->second);
+        }
+    }
+    return ids;
+}
+
+std::optional<Snapshot> left_out_of(const Snapshot& house, const Snapshots& all) {
+    std::optional<Snapshot> latest;
+    for (const Snapshot& one : all) {
+        if (one.log_id == house.log_id && one.generations == house.generations) return std::nullopt;
+        if (!is_successor(house, one) || has_entries_of(house, one)) continue;
+        if (!latest || is_older(*latest, one)) latest = one;
+    }
+    return latest;
+}
+
 std::string in_words(const Snapshot& snapshot) {
     return "the snapshot " + snapshot.id.substr(0, short_id_digits) + " of " +
            time_in_words(snapshot) + " with " + std::to_string(snapshot.index) + " log entries";

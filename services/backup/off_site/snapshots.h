@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -46,6 +47,15 @@ Snapshots ends_of(const Snapshots& all);
 std::string conflict_in(const Snapshots& all);
 // `end`, and then the snapshots whose log is a beginning of its log, the longest first.
 Snapshots history_of(const Snapshot& end, const Snapshots& all);
+
+// In the next two functions, `house` describes the log of a running server as if it were a
+// snapshot, and `all` are the snapshots of that house.
+
+// The generations that later restores have begun, from this server's copies or from earlier ones.
+std::set<std::string> successors_of(const Snapshot& house, const Snapshots& all);
+// The latest snapshot of the house's earlier generations with entries that its restore has left
+// out. Nothing once the house has a snapshot of its own: from then on, such entries are a conflict.
+std::optional<Snapshot> left_out_of(const Snapshot& house, const Snapshots& all);
 
 // "the snapshot 1a2b3c4d of 2026-05-16T22:30:00Z with 5120 log entries"
 std::string in_words(const Snapshot& snapshot);

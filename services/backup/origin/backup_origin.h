@@ -20,6 +20,8 @@ class BackupOrigin {
 
     // The first call. Returns the id of the log.
     virtual std::string open_log() = 0;
+    // The server runs with ACCESS=accounts, whatever the settings of this command say.
+    virtual bool requires_accounts() { return false; }
 
     // False if the origin has no such database.
     virtual bool copy_accounts(const std::string& path) = 0;

@@ -306,6 +306,10 @@ class RunningServices : public BackupOrigin {
         return log_id_;
     }
 
+    bool requires_accounts() override {
+        return parse_json(auctions_.require("/raft/status").body).value("access", "") == "accounts";
+    }
+
     bool copy_accounts(const std::string& path) override {
         accounts_.copy_file("/backup", path, [&] { return files_.copy_accounts(path); });
         return true;

@@ -12,6 +12,7 @@
 #include "services/backup/restore/recovery_sheet.h"
 #include "services/backup/restore/retries.h"
 #include "services/backup/restore/terminal.h"
+#include "services/settings/house/saved_setup.h"
 
 namespace gavel {
 namespace {
@@ -132,14 +133,14 @@ OffSiteSettings without_suspect_lines(OffSiteSettings sheet, const OffSiteSettin
     return sheet;
 }
 
-// Completes `sheet`, and asks again for a mistyped line. Returns snapshots_to_try().
-off_site::Snapshots open_with_sheet(OffSiteSettings& sheet, const RestoreOptions& options) {
+// Completes `sheet`, and asks again for a mistyped line. Returns all snapshots, the oldest first.
+off_site::Snapshots open_with_sheet(OffSiteSettings& sheet) {
     const OffSiteSettings given = sheet;
     for (;;) {
         const OffSiteSettings tried = with_recovery_sheet(sheet);
         sheet = tried;
         try {
-            return snapshots_to_try(read_snapshots(tried, given.repository.empty()), options);
+            return read_snapshots(tried, given.repository.empty());
         } catch (const off_site::Error& error) {
             sheet = without_suspect_lines(tried, given, error.cause());
             if (sheet == tried) throw;
@@ -180,7 +181,9 @@ RestoreSource::RestoreSource(const RestoreOptions& options, const OffSiteSetting
                              bool restores_log, const std::string& parent) {
     if (options.is_off_site) {
         sheet_ = settings;
-        const off_site::Snapshots snapshots = open_with_sheet(sheet_, options);
+        const off_site::Snapshots listed = open_with_sheet(sheet_);
+        const off_site::Snapshots snapshots = snapshots_to_try(listed, options);
+        newest_s_ = listed.back().time_s;
         off_site::Repository repository(sheet_, "");
         fetched_.emplace(parent + '/' + fetched_name);
         warnings_ = fetch_first_intact(repository, snapshots, folder());
@@ -198,7 +201,9 @@ std::string RestoreSource::restore_to(RestoreTarget target) const {
 }
 
 void RestoreSource::save_settings(const std::string& data_dir) const {
-    if (fetched_) save_recovery_sheet(sheet_, data_dir);
+    if (!fetched_) return;
+    save_recovery_sheet(sheet_, data_dir);
+    SavedSetup::update(data_dir, [this](SavedSetup& saved) { saved.passed_over_s = newest_s_; });
 }
 
 std::string list_snapshots(const RestoreOptions& options, const OffSiteSettings& settings) {

@@ -35,6 +35,7 @@ class RestoreSource {
 
     bool waits_ = true;
     OffSiteSettings sheet_;
+    std::int64_t newest_s_ = 0;  // the time of the newest snapshot in the repository
     std::optional<OpenedBackup> opened_;
     std::optional<off_site::ScratchFolder> fetched_;
     BackupChoice choice_;

@@ -53,14 +53,6 @@ bool BackupRecord::needs_run(const House& house, std::int64_t now_s, std::int64_
            (failed_s == 0 && !is_busy && needs_verification(now_s));
 }
 
-bool BackupRecord::may_mail(std::int64_t now_s) const {
-    return has_passed(seconds_of_a_day, mailed_s, now_s);
-}
-
-bool BackupRecord::needs_mail(std::int64_t now_s) const {
-    return failed_s != 0 && may_mail(now_s);
-}
-
 std::string BackupRecord::to_text() const {
     return indented_json_text({{"folder", folder},
                                {"mount_point", mount_point},
@@ -68,7 +60,7 @@ std::string BackupRecord::to_text() const {
                                {"closed_sales", saved.closed_sales},
                                {"good_at", good_s},
                                {"verified_at", verified_s},
-                               {"mailed_at", mailed_s}});
+                               {"mailed_at", 0}});  // release 0.6 requires it
 }
 
 BackupRecord BackupRecord::from_text(const std::string& text, const std::string& folder) {
@@ -79,8 +71,7 @@ BackupRecord BackupRecord::from_text(const std::string& text, const std::string&
                 file.at("mount_point"),
                 {file.at("index"), file.at("closed_sales")},
                 file.at("good_at"),
-                file.at("verified_at"),
-                file.at("mailed_at")};
+                file.at("verified_at")};
     } catch (const nlohmann::json::exception&) {
         return {folder};
     }
@@ -110,6 +101,17 @@ void OffSiteRecord::finish_copy() {
 
 std::int64_t OffSiteRecord::uncopied_seconds(std::int64_t now_s) const {
     return last_index > copies.saved.index ? std::max<std::int64_t>(now_s - copied_until_s, 1) : 0;
+}
+
+// After a start, the record cannot tell when the house changed, so the age counts from the start.
+bool OffSiteRecord::needs_attention(std::int64_t now_s, std::int64_t interval_s) const {
+    const bool has_lasting_failure = copies.failure.cause == "damaged" ||
+                                     !clean_up.failure.cause.empty() ||
+                                     !trial.failure.cause.empty();
+    const std::int64_t two_retries_s = 2 * std::min(interval_s, limits::backup_retry_seconds);
+    const std::int64_t allowed_s =
+        interval_s + (copies.failed_s != 0 ? two_retries_s : limits::slow_copy_seconds);
+    return has_lasting_failure || std::min(uncopied_seconds(now_s), now_s - active_s) > allowed_s;
 }
 
 bool OffSiteRecord::needs_check(std::int64_t now_s, bool is_busy) const {

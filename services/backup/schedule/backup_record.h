@@ -21,7 +21,6 @@ struct BackupRecord {
     House saved = {};
     std::int64_t good_s = 0;
     std::int64_t verified_s = 0;
-    std::int64_t mailed_s = 0;  // about a failure
     // These four are not in the file, so a restart tries again at once.
     std::int64_t failed_s = 0;
     Diagnosis failure = {};      // of the last attempt
@@ -38,8 +37,6 @@ struct BackupRecord {
     // Either of the two is due.
     bool needs_run(const House& house, std::int64_t now_s, std::int64_t interval_s,
                    bool is_busy) const;
-    bool may_mail(std::int64_t now_s) const;
-    bool needs_mail(std::int64_t now_s) const;
 
     std::string to_text() const;
     // A new record if the text is damaged or about another folder.
@@ -75,6 +72,9 @@ struct OffSiteRecord {
     void finish_copy();
     // The age of the oldest change that is not copied; 0 if there is none.
     std::int64_t uncopied_seconds(std::int64_t now_s) const;
+    // The copy is a problem of the verdict. A failed run alone is none, since the next one may
+    // succeed.
+    bool needs_attention(std::int64_t now_s, std::int64_t interval_s) const;
 
     // The daily check of the folder in DATA_DIR.
     bool needs_check(std::int64_t now_s, bool is_busy) const;

@@ -2,14 +2,11 @@
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
 #include "common/base/json.h"
-#include "common/http/client/forwarding.h"
 #include "common/logging/logging.h"
 #include "services/backup/schedule/backup_place.h"
 #include "services/backup/schedule/limits.h"
-#include "services/contract/input.h"
 #include "services/settings/house/house_settings.h"
 
 namespace gavel {
@@ -80,8 +77,8 @@ BackupSchedule::BackupSchedule(Parts parts)
     : parts_(std::move(parts)),
       record_path_(parts_.house.settings().data_dir + "/backups.json"),
       data_mount_point_(mount_point_of(parts_.house.settings().data_dir)),
-      off_site_(parts_.host, parts_.house.settings().data_dir,
-                std::bind_front(&BackupSchedule::mail_operators, this)),
+      off_site_(parts_.host, parts_.house.settings().data_dir),
+      listing_(parts_.host, parts_.auctions, parts_.house.settings().data_dir),
       thread_(parts_.host.make_thread("backups", {})) {
     tasks_.add(watch());
 }
@@ -89,15 +86,18 @@ BackupSchedule::BackupSchedule(Parts parts)
 void BackupSchedule::request() {
     is_requested_ = true;
     off_site_.request();
+    listing_.retry();
 }
 
 void BackupSchedule::stop() {
     stop_.request_stop();
     off_site_.stop();
+    listing_.stop();
 }
 
 void BackupSchedule::follow_settings() {
     off_site_.follow_settings(parts_.house.settings().off_site, parts_.is_responsible());
+    if (!parts_.is_responsible()) listing_.stop();
     const std::string folder = parts_.house.backup_folder();
     if (folder == record_.folder) return;
     record_ = BackupRecord::from_text(read_backup_record(parts_.host, record_path_), folder);
@@ -108,7 +108,9 @@ Task<> BackupSchedule::watch() {
         co_await pause_ms(parts_.host.loop(), schedule_check_ms);
         if (stop_.stop_requested()) co_return;
         follow_settings();
-        if (parts_.house.makes_backups() && !is_asking_) tasks_.add(check());
+        const bool has_work =
+            parts_.house.makes_backups() || (listing_.may_be_awaited() && parts_.is_responsible());
+        if (has_work && !is_asking_) tasks_.add(check());
     }
 }
 
@@ -117,8 +119,18 @@ Task<> BackupSchedule::check() {
     std::optional<HouseProgress> house = co_await ask_for_progress(parts_.auctions);
     is_asking_ = false;
     if (!house || stop_.stop_requested()) co_return;
+    // Until the settings are known, a repository from the page Setup would seem to be missing.
+    if (!house->log_id.empty() && parts_.is_responsible() && parts_.house.is_known()) {
+        listing_.follow(parts_.house.settings().off_site, *house, interval_s());
+    }
+    if (!parts_.house.makes_backups()) co_return;
     std::optional<Run> run = plan_run(std::move(*house));
     if (run) co_await carry_out(std::move(*run));
+}
+
+// Between two off-site copies.
+std::int64_t BackupSchedule::interval_s() const {
+    return pace_.interval_s(parts_.house.settings().backup_interval_s, true, now_s());
 }
 
 std::optional<BackupSchedule::Run> BackupSchedule::plan_run(HouseProgress house) {
@@ -133,9 +145,9 @@ std::optional<BackupSchedule::Run> BackupSchedule::plan_run(HouseProgress house)
     record_.saved.closed_sales = std::min(record_.saved.closed_sales, house.closed_sales);
     const auto chosen_s = parts_.house.settings().backup_interval_s;
     std::int64_t interval_s = pace_.interval_s(chosen_s, off_site_.is_active(), run.began_s);
-    const bool knows_house = !house.log_id.empty();
-    run.copies = knows_house && off_site_.needs_copy(interval_s);
-    if (knows_house && !run.copies) off_site_.maintain();
+    const bool may_write_off_site = !house.log_id.empty() && !listing_.precedes_copy(house);
+    run.copies = may_write_off_site && off_site_.needs_copy(interval_s);
+    if (may_write_off_site && !run.copies) off_site_.maintain();
 
     const bool is_requested = std::exchange(is_requested_, false);
     const bool may_begin = is_requested || pace_.has_rested(run.began_s);
@@ -185,9 +197,7 @@ Task<> BackupSchedule::carry_out(Run run) {
 
 void BackupSchedule::finish_backup(const Run& run) {
     const Diagnosis before = record_.failure;
-    const std::int64_t mailed_s = record_.mailed_s;  // a mail may have been sent meanwhile
     record_ = run.record;
-    record_.mailed_s = mailed_s;
     record_.note_attempt(run.record.failure, now_s());
     if (record_.failed_s == 0) {
         if (!run.is_quick) service_logger("gavel")->info("backed up to {}", record_.folder);
@@ -196,34 +206,6 @@ void BackupSchedule::finish_backup(const Run& run) {
     if (record_.failure.detail != before.detail) {
         service_logger("gavel")->error("the backup has failed: {}", record_.failure.detail);
     }
-    if (!record_.needs_mail(now_s())) return;
-    tasks_.add(mail_operators(record_.failure.detail, [this] {
-        record_.mailed_s = now_s();
-        save();
-    }));
-}
-
-// If no mail is sent, the next failure tries again.
-Task<> BackupSchedule::mail_operators(std::string reason, Runnable on_sent) {
-    const ServiceResult result =
-        co_await parts_.auctions.call(by_house("GET", "/house_setup/operators"));
-    const nlohmann::json found = try_parse_json(result.response.body);
-    if (!found.contains("operators")) co_return;
-    std::vector<Task<>> mails;
-    for (const std::uint64_t account : found["operators"]) {
-        mails.push_back(mail_operator(account, reason, on_sent));
-    }
-    for (const Task<>& mail : mails) co_await mail;
-}
-
-Task<> BackupSchedule::mail_operator(std::uint64_t account, std::string reason, Runnable on_sent) {
-    const nlohmann::json body{{"account", std::to_string(account)}, {"reason", std::move(reason)}};
-    ServiceRequest request = by_house("POST", "/mails/backup", json_text(body));
-    request.timeout_ms = limits::mail_call_timeout_ms;
-    const ServiceResult result = co_await parts_.accounts.call(std::move(request));
-    const nlohmann::json outcome = try_parse_json(result.response.body);
-    if (!outcome.is_object()) co_return;
-    if (text_member(outcome, "result") == "sent" || outcome.value("under_way", false)) on_sent();
 }
 
 void BackupSchedule::save() {
@@ -243,7 +225,9 @@ nlohmann::json BackupSchedule::describe() {
 
 nlohmann::json BackupSchedule::describe_off_site() {
     follow_settings();
-    return off_site_.describe(pause_);
+    nlohmann::json state = off_site_.describe(pause_, interval_s());
+    if (!state.is_null()) state["is_forked"] = !listing_.conflict().empty();
+    return state;
 }
 
 }  // namespace gavel

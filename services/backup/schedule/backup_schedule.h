@@ -13,21 +13,21 @@
 #include "common/runtime/task.h"
 #include "services/backup/schedule/backup_pace.h"
 #include "services/backup/schedule/backup_record.h"
+#include "services/backup/schedule/off_site_listing.h"
 #include "services/backup/schedule/off_site_schedule.h"
 
 namespace gavel {
 
 class HouseSettings;
 
-// Makes the backups into HouseSettings::backup_folder() and their off-site copies, and reports
-// their failures. Loop thread only; borrows all parts.
+// Makes the backups into HouseSettings::backup_folder() and their off-site copies, and keeps
+// their state for the verdict on health. Loop thread only; borrows all parts.
 class BackupSchedule {
   public:
     struct Parts {
         Host& host;
         const HouseSettings& house;
         ServiceClient& auctions;
-        ServiceClient& accounts;
         // This process is the one that makes the off-site copies at present.
         std::function<bool()> is_responsible;
     };
@@ -58,8 +58,7 @@ class BackupSchedule {
     std::optional<Run> plan_run(HouseProgress house);
     Task<> carry_out(Run run);
     void finish_backup(const Run& run);
-    Task<> mail_operators(std::string reason, Runnable on_sent);
-    Task<> mail_operator(std::uint64_t account, std::string reason, Runnable on_sent);
+    std::int64_t interval_s() const;
     void save();
     std::int64_t now_s() const { return parts_.host.wall_clock_us() / 1'000'000; }
 
@@ -69,6 +68,7 @@ class BackupSchedule {
     BackupRecord record_;
     BackupPace pace_;
     OffSiteSchedule off_site_;
+    OffSiteListing listing_;
     const char* pause_ = nullptr;  // why this class holds up the off-site copy
     bool is_requested_ = false;
     bool is_asking_ = false;  // for the state of the house

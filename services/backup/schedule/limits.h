@@ -25,7 +25,14 @@ inline constexpr std::uint64_t max_new_snapshots = 1'440;  // then also in a bus
 inline constexpr std::int64_t clean_up_retry_seconds = 3'600;
 inline constexpr std::int64_t first_trial_seconds = 3'600;
 inline constexpr std::int64_t trial_retry_seconds = 6 * 3'600;
+// The repository is listed once in the time of so many copies, and at least every quarter hour.
+inline constexpr std::int64_t copies_per_listing = 60;
+inline constexpr std::int64_t copies_per_listing_in_wait = 4;
 inline constexpr std::int64_t snapshot_listing_seconds = 900;
+inline constexpr std::int64_t listing_retry_seconds = 120;
+inline constexpr std::int64_t wanted_listing_retry_seconds = 5;  // while the house waits for it
+// How much longer than the interval a change may stay uncopied while no copy fails.
+inline constexpr std::int64_t slow_copy_seconds = 600;
 inline constexpr std::int64_t unused_backup_seconds = 3'600;  // then the one in DATA_DIR is deleted
 
 }  // namespace gavel::limits

@@ -24,24 +24,20 @@ struct OffSiteSchedule::Result {
     bool is_copied = false;  // can be true despite a failure, such as a lost picture
     bool is_checked = false;
     bool is_postponed = false;
-    std::string conflict;
     std::int64_t cpu_us = 0;
 };
 
 struct OffSiteSchedule::CopyJob {
     std::shared_ptr<off_site::Repository> repository;
     off_site::Repository::Copy wanted;
-    std::string log_id;
     bool is_own_folder = false;
     bool checks = false;
-    bool lists = false;
 
     void operator()(Result& result, const std::stop_token& cancelled) const {
         BackupCommand command(wanted.folder, cancelled);
         const std::int64_t before_us = repository->cpu_us();
         const Diagnosis thrown = off_site::diagnose([&] { run(command, result, cancelled); });
         if (!thrown.cause.empty()) result.failure = thrown;
-        result.conflict = repository->conflict(log_id);
         result.cpu_us = command.cpu_us() + repository->cpu_us() - before_us;
     }
 
@@ -62,15 +58,12 @@ struct OffSiteSchedule::CopyJob {
             return;
         }
         result.is_copied = true;
-        // Only a listing shows that another server copies the same house.
-        if (lists) repository->list(cancelled);
     }
 };
 
-OffSiteSchedule::OffSiteSchedule(Host& host, std::string data_dir, Alarm alarm)
+OffSiteSchedule::OffSiteSchedule(Host& host, std::string data_dir)
     : host_(host),
       data_dir_(std::move(data_dir)),
-      alarm_(std::move(alarm)),
       has_own_folder_(::access(own_folder().c_str(), F_OK) == 0),
       own_folder_needed_us_(host.loop().now_us()) {
     // A killed trial restore has left this folder, with names that may be erased later.
@@ -120,7 +113,6 @@ void OffSiteSchedule::activate(const std::string& subject) {
     stop_ = {};
     repository_ = std::make_shared<off_site::Repository>(settings_, data_dir_);
     record_ = OffSiteRecord::from_text(read_backup_record(host_, record_path()), subject, now_s());
-    listed_s_ = now_s();
     is_requested_ = true;  // the first copy shows whether the settings work
 }
 
@@ -128,7 +120,6 @@ void OffSiteSchedule::stop() {
     stop_.request_stop();
     repository_ = nullptr;
     record_ = {};
-    conflict_.clear();
 }
 
 // ---- The work ----------------------------------------------------------------------------------
@@ -172,11 +163,8 @@ Task<std::int64_t> OffSiteSchedule::copy(std::string folder) {
                                  .generations = house_.generations,
                                  .began_s = restored_s_,
                                  .may_create = record_.copies.good_s == 0},
-                      .log_id = house_.log_id,
                       .is_own_folder = folder.empty(),
-                      .checks = folder.empty() && record_.needs_check(now_s(), house_.is_busy),
-                      .lists = has_passed(limits::snapshot_listing_seconds, listed_s_, now_s())};
-    if (job.lists) listed_s_ = now_s();
+                      .checks = folder.empty() && record_.needs_check(now_s(), house_.is_busy)};
     work_ = job.checks ? Work::copy_and_check : Work::copy;
     const Result result = co_await submit(writer(), job);
     work_ = Work::none;
@@ -196,10 +184,6 @@ void OffSiteSchedule::finish_copy(const Result& result) {
     if (result.is_copied) record_.finish_copy();
     if (result.is_checked) record_.copies.verified_s = now_s();
     record_.copies.note_attempt(result.failure, now_s());
-    if (conflict_.empty() && !result.conflict.empty()) {
-        service_logger("gavel")->warn("{}", result.conflict);
-    }
-    conflict_ = result.conflict;
     report("the off-site copy", before, result.failure);
     maintain();
 }
@@ -259,15 +243,9 @@ void OffSiteSchedule::finish_chore(OffSiteRecord::Chore& chore, const char* name
 
 void OffSiteSchedule::report(const char* name, const Diagnosis& before, const Diagnosis& now) {
     save();
-    if (now.cause.empty()) return;
-    const std::string reason = std::string(name) + " has failed: " + now.detail;
     // The detail differs in each attempt, because restic's files have random names.
-    if (now.cause != before.cause) service_logger("gavel")->error("{}", reason);
-    if (!record_.copies.may_mail(now_s())) return;
-    tasks_.add(alarm_(reason, [this] {
-        record_.copies.mailed_s = now_s();
-        save();
-    }));
+    if (now.cause.empty() || now.cause == before.cause) return;
+    service_logger("gavel")->error("{} has failed: {}", name, now.detail);
 }
 
 void OffSiteSchedule::save() {
@@ -279,7 +257,7 @@ const Diagnosis& OffSiteSchedule::failure() const {
     return record_.trial.failure.cause.empty() ? record_.clean_up.failure : record_.trial.failure;
 }
 
-nlohmann::json OffSiteSchedule::describe(const char* pause) const {
+nlohmann::json OffSiteSchedule::describe(const char* pause, std::int64_t interval_s) const {
     using nlohmann::json;
     if (settings_.repository.empty()) return nullptr;
     if (work_ == Work::copy_and_check) pause = "check";
@@ -291,7 +269,7 @@ nlohmann::json OffSiteSchedule::describe(const char* pause) const {
             {"verified_at", backup_time_json(record_.trial.done_s)},
             {"is_running", is_copying() || (is_active() && is_requested_)},
             {"pause", pause == nullptr ? json() : json(pause)},
-            {"is_forked", !conflict_.empty()},
+            {"needs_attention", is_active() && record_.needs_attention(now_s(), interval_s)},
             {"failure", backup_failure_json(failure())}};
 }
 

@@ -23,10 +23,7 @@ class Repository;
 // restores. Loop thread only; borrows the host.
 class OffSiteSchedule {
   public:
-    // Mails a failure to the operators, and calls `on_sent` if that succeeds.
-    using Alarm = std::function<Task<>(const std::string& reason, const Runnable& on_sent)>;
-
-    OffSiteSchedule(Host& host, std::string data_dir, Alarm alarm);
+    OffSiteSchedule(Host& host, std::string data_dir);
     ~OffSiteSchedule() { stop(); }
     OffSiteSchedule(const OffSiteSchedule&) = delete;
     OffSiteSchedule& operator=(const OffSiteSchedule&) = delete;
@@ -54,8 +51,9 @@ class OffSiteSchedule {
     // Begins a clean-up or a trial restore, if one is due.
     void maintain();
 
-    // The member `off_site` of GET /api/setup. `pause` is the caller's own reason for one, or null.
-    nlohmann::json describe(const char* pause) const;
+    // The member `off_site` of GET /api/setup, without `is_forked`. `pause` is the caller's own
+    // reason for one, or null.
+    nlohmann::json describe(const char* pause, std::int64_t interval_s) const;
 
   private:
     enum class Work : std::uint8_t { none, copy, copy_and_check, clean_up };
@@ -79,7 +77,6 @@ class OffSiteSchedule {
 
     Host& host_;
     const std::string data_dir_;
-    const Alarm alarm_;
 
     OffSiteSettings settings_;
     bool is_responsible_ = false;
@@ -87,8 +84,6 @@ class OffSiteSchedule {
     std::int64_t restored_s_ = 0;  // when this process first saw the last wait; 0: it saw none
     std::shared_ptr<off_site::Repository> repository_;  // only writer_ calls it
     OffSiteRecord record_;
-    std::string conflict_;  // between the snapshots; "": none
-    std::int64_t listed_s_ = 0;
     RetentionClock retention_clock_;
 
     bool has_own_folder_;

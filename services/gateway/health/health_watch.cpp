@@ -5,6 +5,8 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 
+#include "common/base/json.h"
+#include "common/http/client/forwarding.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/gateway/health/limits.h"
@@ -22,6 +24,14 @@ HealthFacts::Provider state_of_provider(const SharedProbe::Answer& answer, bool 
     return is_known ? HealthFacts::Provider::fine : HealthFacts::Provider::unknown;
 }
 
+json problems_json(const std::vector<HealthProblem>& problems) {
+    json list = json::array();
+    for (const auto& [code, subject] : problems) {
+        list.push_back(json{{"code", code}, {"subject", subject}});
+    }
+    return list;
+}
+
 }  // namespace
 
 HealthWatch::HealthWatch(Parts parts)
@@ -34,8 +44,23 @@ HealthWatch::HealthWatch(Parts parts)
 Task<> HealthWatch::watch() {
     while (true) {
         co_await pause_ms(parts_.host.loop(), limits::health_watch_ms);
-        co_await read();
+        Verdict verdict = co_await read();
+        co_await report_to_accounts(std::move(verdict.problems));
     }
+}
+
+// The accounts service decides which problems are mailed (services/accounts/alarms).
+Task<> HealthWatch::report_to_accounts(std::vector<HealthProblem> problems) const {
+    const bool answers = std::ranges::any_of(facts_.services, [](const auto& one) {
+        return one.name == "accounts service" && one.answers;
+    });
+    if (!answers) co_return;
+    const std::uint64_t own = parts_.own_node ? parts_.own_node() : 0;
+    const json body{{"problems", problems_json(problems)},
+                    {"sends", own == 0 || mails_problems(facts_.nodes, std::to_string(own))}};
+    ServiceRequest request = by_house("POST", "/alarms", json_text(body));
+    request.timeout_ms = limits::probe_timeout_ms;
+    co_await parts_.accounts->call(std::move(request));
 }
 
 Task<Verdict> HealthWatch::read() {
@@ -104,7 +129,8 @@ void HealthWatch::note_coordinators_and_setup(const Answers& answers) {
     backup_service_answers_ = backup.is_boolean() ? std::optional(backup == true) : std::nullopt;
 }
 
-// Each machine sends its own sign-in mails, but only the leader sends those of the outbox.
+// Each machine sends its own sign-in mails, but only the leader sends those of the outbox. Mails
+// can also wait there for a mail server that is not set, as after a restore.
 std::vector<SharedProbe::Target> HealthWatch::providers() const {
     const bool has_leader = std::any_of(facts_.nodes.begin(), facts_.nodes.end(),
                                         [](const auto& node) { return node.is_leader; });
@@ -113,10 +139,9 @@ std::vector<SharedProbe::Target> HealthWatch::providers() const {
                std::any_of(facts_.services.begin(), facts_.services.end(),
                            [name](const auto& one) { return one.name == name && one.is_ready; });
     };
-    const bool asks_outbox = facts_.nodes.size() > 1 && can_answer("notifier service");
     return {{has_leader ? &parts_.auctions : nullptr, "/cards", true},
             {can_answer("accounts service") ? parts_.accounts : nullptr, "/mails/server", true},
-            {asks_outbox ? parts_.notifier : nullptr, "/outbox", true}};
+            {can_answer("notifier service") ? parts_.notifier : nullptr, "/outbox", true}};
 }
 
 // A provider that was not asked keeps its state. The reason why it was not asked is a problem too.
@@ -129,6 +154,8 @@ void HealthWatch::note_providers(const Answers& answers) {
     if (cards.was_asked) facts_.cards = state_of_provider(cards, stripe["failing"] == true);
     if (cards.ok()) {
         facts_.is_restore_waiting = stripe.contains("restore_waiting");
+        facts_.is_superseded = stripe.contains("superseded");
+        facts_.has_newer_copy = stripe.contains("newer_copy");
         facts_.is_restore_unconfirmed = stripe["enabled"] == true && stripe.contains("restore");
     }
     if (!mail_server.was_asked) return;
@@ -151,10 +178,7 @@ json HealthWatch::describe(Reader reader) const {
             json{{"url", reader == Reader::manager ? one.name : ""}, {"reachable", one.answers}});
     }
     if (reader == Reader::anybody) return body;
-    json& problems = body["health"]["problems"] = json::array();
-    for (const auto& [code, subject] : verdict.problems) {
-        problems.push_back(json{{"code", code}, {"subject", subject}});
-    }
+    body["health"]["problems"] = problems_json(verdict.problems);
     return body;
 }
 

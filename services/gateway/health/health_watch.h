@@ -35,12 +35,14 @@ class HealthWatch {
         ServiceClient* setup = nullptr;
         std::vector<ClusterStatus::Node> coordinators;
         std::function<bool()> is_gateway_ready;
+        // The id of the auction service's node in this process. Empty or 0: there is none.
+        std::function<std::uint64_t()> own_node = {};
     };
     enum class Reader : std::uint8_t { anybody, staff, manager };
 
     explicit HealthWatch(Parts parts);
 
-    // Also runs rounds while nobody asks, for the metric and the events.
+    // Also runs rounds while nobody asks, for the metric, the events and the mails about problems.
     void keep_watching() { tasks_.add(watch()); }
     // A current verdict.
     Task<Verdict> read();
@@ -52,6 +54,7 @@ class HealthWatch {
     using Answers = std::vector<SharedProbe::Answer>;
 
     Task<> watch();
+    Task<> report_to_accounts(std::vector<HealthProblem> problems) const;
     Task<> run_round();
     void note_services(std::vector<HealthFacts::Service> services);
     std::vector<SharedProbe::Target> coordinators_and_setup() const;

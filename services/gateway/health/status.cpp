@@ -191,12 +191,17 @@ Task<> ClusterStatus::probe() {
 
 void ClusterStatus::add_facts(HealthFacts& facts) {
     facts.nodes.clear();
+    facts.lost_machines.clear();
     const auto add_node = [&facts](json status) -> HealthFacts::Node& {
         HealthFacts::Node& node = facts.nodes.emplace_back();
         node.answers = status.is_object();
         node.is_leader = status["role"] == "leader";
         node.knows_leader = status["leader_id"].is_number();
         node.has_full_disk = status["disk_full"] == true;
+        node.has_hung_disk = status["disk_hangs"] == true;
+        for (const json& id : status["lost_members"]) {
+            if (node.is_leader) facts.lost_machines.push_back(json_text(id));
+        }
         if (status["log"] == "postgresql") facts.has_database = true;
         return node;
     };
@@ -314,7 +319,7 @@ Task<std::vector<HealthFacts::Service>> GatewayStatus::probe() {
         const Service& service = parts_.services[i];
         if (!service.is_configured) continue;
         const bool is_ready = answers[i].ok() && answers[i].object()["connected"] != false;
-        found.push_back({service.name, answers[i].status != 0, is_ready, service.carries_bids});
+        found.push_back({service.name, answers[i].status != 0, is_ready});
     }
     co_return found;
 }

@@ -97,7 +97,7 @@ class ClusterStatus {
     // Asks all nodes. The functions below use the answers, so they may be called only between
     // the end of this task and the next probe().
     Task<> probe();
-    // Sets `nodes` and `has_database`.
+    // Sets `nodes`, `has_database` and `lost_machines`.
     void add_facts(HealthFacts& facts);
     // Nothing without a cluster, or if no leader answers.
     std::optional<Leader> leader() const;
@@ -143,7 +143,6 @@ class GatewayStatus {
     struct Service {
         std::string name;
         ServiceClient& client;
-        bool carries_bids = false;
         // False if no setting names the service. It is left out until it has answered once at its
         // default address.
         bool is_configured = true;

@@ -13,6 +13,7 @@ std::optional<HealthProblem> obstacle_of_log(const HealthFacts& facts) {
     std::size_t voters = 0;
     std::size_t answering = 0;
     std::size_t full = 0;
+    std::size_t hung = 0;
     const HealthFacts::Node* leader = nullptr;
     for (const auto& node : facts.nodes) {
         if (node.is_leader) leader = &node;
@@ -20,12 +21,14 @@ std::optional<HealthProblem> obstacle_of_log(const HealthFacts& facts) {
         ++voters;
         if (node.answers) ++answering;
         if (node.has_full_disk) ++full;
+        if (node.has_hung_disk) ++hung;
     }
     const std::size_t needed = facts.has_database ? 1 : voters / 2 + 1;
     if ((answering >= needed && answering - full < needed) ||
         (leader != nullptr && leader->has_full_disk)) {
         return HealthProblem{"disk_full"};
     }
+    if (answering >= needed && answering - hung < needed) return HealthProblem{"disk_hangs"};
     // Nodes that this gateway cannot reach may still reach each other.
     if (facts.is_leader_confirmed) return std::nullopt;
     if (answering == 0) return HealthProblem{"service_lost", "auction service"};
@@ -48,6 +51,8 @@ class HealthJudge {
         check_coordinators();
         check_provider(facts.mail, "mail_failing", "mail");
         check_provider(facts.cards, "cards_failing", "cards");
+        if (facts.is_superseded) add({"superseded"});
+        if (facts.has_newer_copy) add({"newer_copy"});
         if (facts.is_restore_waiting) add({"restore_waiting"});
         if (facts.is_restore_unconfirmed) add({"restore_unconfirmed"});
         if (!facts.is_setup_known) add({"state_unknown", "setup"});
@@ -65,12 +70,15 @@ class HealthJudge {
     }
 
     void check_nodes() {
+        for (const auto& name : facts_.lost_machines) add({"node_lost", name});
         if (facts_.nodes.size() < 2) return;
         for (const auto& node : facts_.nodes) {
             if (!node.answers) {
                 add({"node_lost", node.name});
             } else if (node.has_full_disk) {
                 add({"node_disk_full", node.name});
+            } else if (node.has_hung_disk) {
+                add({"node_disk_hangs", node.name});
             } else if (!node.knows_leader && verdict_.is_log_writable) {
                 add({"node_cut_off", node.name});
             }
@@ -78,14 +86,14 @@ class HealthJudge {
     }
 
     // A lost participant of two-phase commit does not stop creates and closes: the coordinator
-    // aborts one transaction, and repeats it without that participant.
+    // aborts one transaction, and repeats it without that participant. Bids go past a lost bidding
+    // service.
     void check_services() {
         for (const auto& service : facts_.services) {
-            const auto state = service.carries_bids ? HealthState::down : HealthState::degraded;
             if (!service.answers) {
-                add({"service_lost", service.name}, state);
+                add({"service_lost", service.name});
             } else if (!service.is_ready && verdict_.is_log_writable) {
-                add({"service_not_ready", service.name}, state);
+                add({"service_not_ready", service.name});
             }
         }
     }
@@ -115,6 +123,14 @@ class HealthJudge {
 
 Verdict decide_health(const HealthFacts& facts) {
     return HealthJudge(facts).verdict();
+}
+
+bool mails_problems(const std::vector<HealthFacts::Node>& nodes, const std::string& own_node) {
+    const HealthFacts::Node* sender = nullptr;
+    for (const auto& node : nodes) {
+        if (node.answers && (sender == nullptr || node.is_leader)) sender = &node;
+    }
+    return nodes.size() < 2 || sender == nullptr || sender->name == own_node;
 }
 
 }  // namespace gavel::gateway

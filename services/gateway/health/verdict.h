@@ -33,19 +33,20 @@ struct HealthFacts {
         bool is_leader = false;  // according to the nodes of the highest term
         bool knows_leader = false;
         bool has_full_disk = false;
+        bool has_hung_disk = false;
     };
     struct Service {
         std::string name;
         bool answers = false;
         bool is_ready = false;  // it can serve, and is connected to the log
-        bool carries_bids = false;
     };
     // A provider that is not configured is `fine`.
     enum class Provider : std::uint8_t { fine, failing, unknown };
 
     std::vector<Node> nodes;  // a single auction service is one node
     bool has_database = false;
-    bool is_auction_service_ready = false;  // the node that this gateway reads from
+    std::vector<std::string> lost_machines;  // with a database: those that are no nodes any more
+    bool is_auction_service_ready = false;   // the node that this gateway reads from
     // A leader has answered a read, after a majority or the database had confirmed its leadership.
     bool is_leader_confirmed = false;
     std::vector<Service> services;
@@ -54,6 +55,8 @@ struct HealthFacts {
     Provider cards = Provider::fine;
     bool is_restore_unconfirmed = false;
     bool is_restore_waiting = false;  // the whole house waits, or only gift receipts do
+    bool is_superseded = false;
+    bool has_newer_copy = false;
     bool is_setup_known = true;
     std::vector<HealthProblem> setup_problems;
 };
@@ -67,5 +70,9 @@ struct Verdict {
 // Lists causes, and not their effects: while the log accepts no entries, the services that wait for
 // it are not problems of their own.
 Verdict decide_health(const HealthFacts& facts);
+
+// Of a cluster's machines, one mails the problems: the leader, or else the first that answers.
+// `own_node` is the name of the machine that asks.
+bool mails_problems(const std::vector<HealthFacts::Node>& nodes, const std::string& own_node);
 
 }  // namespace gavel::gateway

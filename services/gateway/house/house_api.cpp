@@ -88,6 +88,13 @@ Task<Response> HouseAPI::read_cluster(JSONRequest request) {
     co_return JSONResponse(200, parts_.health.describe(reader));
 }
 
+Task<Response> HouseAPI::read_health(JSONRequest) {
+    const Verdict verdict = co_await parts_.health.read();
+    const nlohmann::json body{
+        {"state", health_state_names.at(static_cast<std::size_t>(verdict.state))}};
+    co_return JSONResponse(verdict.state == HealthState::ok ? 200 : 503, body);
+}
+
 // Only a leader can check a credential, but the staff need the problems most when there is none. So
 // during such an outage, a recent result for the credential counts.
 HealthWatch::Reader HouseAPI::reader_of_health(const std::optional<Digest>& credential,

@@ -44,6 +44,7 @@ class HouseAPI {
     Response read_codes(const JSONRequest& request);
 
     Task<Response> read_cluster(JSONRequest request);
+    Task<Response> read_health(JSONRequest request);
     void read_status(const JSONRequest& request, const Responder& respond);
     Response read_activity(const JSONRequest& request);
     Response read_liveness(const JSONRequest& request);

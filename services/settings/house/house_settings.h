@@ -60,6 +60,8 @@ class HouseSettings {
     // As last read; empty before that.
     const SetupState& state() const { return state_; }
     bool has_state() const { return has_state_; }
+    // settings() has those of the house, including the secrets.
+    bool is_known() const { return is_refused_ || (has_state_ && !state_.awaits_sealed); }
     std::vector<std::string> missing_secrets() const;
 
     // Stores the result of `edit`, which runs again if another change comes first. The response is
@@ -72,7 +74,6 @@ class HouseSettings {
   private:
     Task<> watch();
     Task<> poll();
-    bool is_known() const { return is_refused_ || (has_state_ && !state_.awaits_sealed); }
     Task<> refresh_and_tell(std::function<void(bool)> then);
     void take(SetupState state);
     void put_in_force();

@@ -39,6 +39,7 @@ SavedSetup SavedSetup::read(const std::string& data_dir) {
         saved.to_enter = file.value("to_enter", saved.to_enter);
         saved.outage_from_s = file.value("outage_from", std::int64_t{0});
         saved.outage_until_s = file.value("outage_until", std::int64_t{0});
+        saved.passed_over_s = file.value("passed_over_at", std::int64_t{0});
     } catch (const nlohmann::json::exception&) {  // not passed on, since it may quote a secret
         throw ConfigError(path +
                           " is damaged; delete it, start with ACCESS=accounts, and enter the "
@@ -62,6 +63,7 @@ void SavedSetup::update(const std::string& data_dir,
                         {"to_enter", saved.to_enter},
                         {"outage_from", saved.outage_from_s},
                         {"outage_until", saved.outage_until_s}};
+    if (saved.passed_over_s != 0) file["passed_over_at"] = saved.passed_over_s;
     if (saved.is_chosen) file["is_chosen"] = true;
     if (saved.trial) file.update({{"trial", *saved.trial}, {"trial_starts", saved.trial_starts}});
     write_private_file(saved_setup_path(data_dir), indented_json_text(file) + '\n');
@@ -76,7 +78,7 @@ void SavedSetup::try_update(const std::string& data_dir,
     }
 }
 
-std::vector<std::string> names_for_backup(const Environment& environment) {
+std::vector<std::string> names_for_backup(const Environment& environment, AccessMode access) {
     std::set<std::string> names = SavedSetup::read(environment.data_dir()).to_enter;
     for (const PageSetting& setting : page_settings) {
         const bool is_from_page = environment.source_of(setting.name) == Environment::Source::page;
@@ -84,6 +86,7 @@ std::vector<std::string> names_for_backup(const Environment& environment) {
             names.insert(setting.name);
         }
     }
+    if (access == AccessMode::accounts) names.insert("ACCESS");
     return {names.begin(), names.end()};
 }
 

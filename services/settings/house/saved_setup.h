@@ -29,6 +29,8 @@ struct SavedSetup {
     std::set<std::string> to_enter;  // the settings that a restored house had
     std::int64_t outage_from_s = 0;  // Unix time; only release 0.5 sets these two
     std::int64_t outage_until_s = 0;
+    // Unix time of the newest snapshot that `gavel restore --off-site` has seen; 0: none.
+    std::int64_t passed_over_s = 0;
 
     bool operator==(const SavedSetup&) const = default;
 
@@ -42,6 +44,6 @@ struct SavedSetup {
 };
 
 // For Backup::setting_names.
-std::vector<std::string> names_for_backup(const Environment& environment);
+std::vector<std::string> names_for_backup(const Environment& environment, AccessMode access);
 
 }  // namespace gavel

@@ -16,6 +16,7 @@ from harness.accounts import Person, people
 from harness.fake_stripe import start_fake_stripe
 from harness.gavel_process import OPERATOR, ROOT, Platform, free_port
 from harness.health import wait_verdict
+from harness.health import wait_verdict
 from harness.http_client import Answer, call
 from harness.openapi import ACCEPT, Description
 from harness.images import image_file
@@ -46,6 +47,10 @@ UNANSWERED |= {"Cluster.coordinators", "Cluster.coordinators.url", "Cluster.coor
 UNANSWERED |= {"OwnCard.result_unknown"}
 # No bid exceeds a limit here, and no bulk request goes to a live lot.
 UNANSWERED |= {"Problem.left", "RefusedBid.live"}
+# No second server has this house; test_two_servers.py has one.
+UNANSWERED |= {"CardStatus.superseded", "CardStatus.newer_copy", "Restore.superseded",
+               "Restore.listing", "Restore.newer_copy",
+               *(f"Restore.newer_copy.{name}" for name in ("time", "entries", "snapshot"))}
 # The notifier is never down here.
 UNANSWERED |= {"OpenWork.incomplete"}
 # test_setup.py has an outage, and test_publish.py an address in a Wi-Fi.
@@ -126,6 +131,8 @@ class Walk(SystemTest):
         self.addCleanup(self.treasurer.close)
         self.walk("POST", "/api/webhooks", 201,
                   {"url": self.treasurer.url, "kinds": ["invoice_issued", "invoice_paid"]})
+        wait_verdict(self.gavel, "ok")  # until the first mail fails
+        self.walk("GET", "/api/health", 200)
         # Before any restart, after which only links work for a while.
         self.walk("POST", "/api/sign_in", 202, {"email": "bea@example.org", "with_code": True})
         port = self.gavel.ports["gateway"]
@@ -624,6 +631,7 @@ class Walk(SystemTest):
         self.walk("POST", "/api/cards/confirm_restore", 200)
         self.walk("GET", "/api/restore", 200)
         self.walk("POST", "/api/restore/confirm", 200, {})
+        self.walk("POST", "/api/restore/list", 200)
 
     def walk_tickets(self) -> None:
         def step(method: str, path: str, status: int, body=None, **more) -> Answer:

@@ -17,7 +17,6 @@ from harness.health import problems_of
 from harness.http_client import url_of
 from harness.images import image_file
 from harness.machines import ask_node, files_with, leader_of, wait_voters
-from harness.mail_server import MailServer, link_in, text_of
 from harness.program import extended, main
 from harness.raft_cluster import DEFAULTS
 from harness.restic_repository import PASSWORD, ResticRepository
@@ -142,28 +141,15 @@ class OneProcess(OffSiteTest):
         self.confirm(target)
         self.assertFalse(wait_copied(target)["is_forked"])
 
-        gavel.one.environment |= self.repository.settings
-        gavel.restart()
-        wait_problem(gavel, "off_site_forked")
-
-    def test_a_failure_is_shown_and_mailed_and_ends_by_itself(self) -> None:
+    def test_a_failure_is_shown_and_ends_by_itself(self) -> None:
         self.allow_fault("the off-site copy has failed", "the test takes the repository away")
-        mails = MailServer()
-        self.addCleanup(mails.close)
-        gavel = self.house(MAIL_URL=mails.url)
-        owner = setup_session(gavel)
-        gavel.call("PATCH", f"/api/accounts/{owner.number}", {"email": "desk@example.org"},
-                   owner.headers)
-        gavel.call("POST", "/api/sign_in", {"link": link_in(mails.mail_to("desk@example.org"))})
+        gavel = self.house()
         wait_copied(gavel)
         (self.folder / "repository").rename(self.folder / "away")
         self.add_lot(gavel)
         wait_problem(gavel, "off_site_failing")
-        self.assertIn("off-site copy", text_of(mails.mail_to("desk@example.org", 2)))
         self.assertEqual(metric_of(gavel, "gavel_backup_failing"), 1)
         self.assertGreater(metric_of(gavel, "gavel_off_site_uncopied_seconds"), 0)
-        record = gavel.data_dir / "off-site.json"
-        wait_for(lambda: json.loads(record.read_text())["mailed_at"], 30, "the mail is noted")
         self.assertFalse((self.folder / "repository").exists())
         (self.folder / "away").rename(self.folder / "repository")
         wait_copied(gavel)
@@ -226,10 +212,14 @@ class SeparateServices(OffSiteTest):
         self.assert_answer(tested, 200, {"cause": None, "detail": ""})
         self.add_lot(gavel)
 
-        storage.condition = "silent"
-        storage.requests.clear()
+        def fall_silent_in_the_copy(method: str, _path: str) -> None:
+            if method == "PUT":
+                storage.on_request = lambda _method, _path: None
+                storage.condition = "silent"
+
+        storage.on_request = fall_silent_in_the_copy
         shown = json.dumps(change_settings(gavel, owner, **settings))
-        wait_for(lambda: storage.requests, WITHIN_S, "restic runs")
+        wait_for(lambda: storage.condition == "silent", WITHIN_S, "restic copies")
         lock = sqlite3.connect(gavel.data_dir / "off-site-backup/backup.lock", timeout=0)
         self.addCleanup(lock.close)
         self.assertRaisesRegex(sqlite3.OperationalError, "locked", lock.execute, "BEGIN EXCLUSIVE")

@@ -25,6 +25,7 @@ from harness.restic_repository import PASSWORD, ResticRepository
 from harness.s3_server import ACCESS_KEY_ID, SECRET_ACCESS_KEY, Condition, S3Server
 from harness.terminal import run_in_terminal
 from harness.waiting import wait_for
+from test_off_site import wait_copied
 from test_off_site_restore import DAY_S, RepositoryTest
 
 SECRETS = (PASSWORD, ACCESS_KEY_ID, SECRET_ACCESS_KEY)
@@ -281,6 +282,17 @@ class InBucket(FaultsTest):
         self.assertNotIn(blob, self.repository.run("list", "blobs", "--no-lock"))
         self.assertNotIn("additional files", self.repository.run("check", "--no-lock"))
         self.assert_refused(self.restore(), "contains several houses")
+
+    def test_a_copy_lists_only_the_folders_that_restic_needs(self) -> None:
+        gavel = self.house(BACKUP_INTERVAL_SECONDS="5")
+        wait_copied(gavel)
+        self.storage.requests.clear()
+        gavel.create("A")
+        wait_copied(gavel)
+        copies = sum(method == "PUT" and "/snapshots/" in path
+                     for method, path in self.storage.requests)
+        listings = sum("list-type" in path for _, path in self.storage.requests)
+        self.assertLessEqual(listings, 5 * copies)
 
     def test_a_full_storage_and_wrong_keys_are_named_and_a_restore_only_reads(self) -> None:
         gavel = self.house()

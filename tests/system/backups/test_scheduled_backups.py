@@ -22,7 +22,6 @@ from harness.health import problems_of
 from harness.http_client import open_socket
 from harness.images import image_file
 from harness.machines import ask_node
-from harness.mail_server import MailServer, link_in, text_of
 from harness.program import extended, main
 from harness.setup import change_settings, download_backup, read_setup, setup_session
 from harness.small_disk import fill, small_disk, unmount, why_no_mounts
@@ -137,31 +136,24 @@ class Schedule(BackupTest):
         self.wait_for_backup(gavel, owner, self.folder)
         self.assertEqual(list_of(self.folder)["number"], 3)
 
-    def test_a_missing_folder_is_a_failure_with_one_mail_and_is_not_made_again(self):
+    def test_a_missing_folder_is_a_failure_and_is_not_made_again(self):
         self.allow_fault("the backup has failed", "the test takes the folder away")
-        mails, folder = MailServer(), self.folder / "saved"
-        self.addCleanup(mails.close)
-        gavel = self.platform(environment={"BACKUP_DIR": str(folder), "MAIL_URL": mails.url,
+        folder = self.folder / "saved"
+        gavel = self.platform(environment={"BACKUP_DIR": str(folder),
                                            "BACKUP_INTERVAL_SECONDS": "1"})
         owner = setup_session(gavel)
-        people(gavel, 1, "operator")  # without an address
-        gavel.call("PATCH", f"/api/accounts/{owner.number}", {"email": "desk@example.org"},
-                   owner.headers)
-        gavel.call("POST", "/api/sign_in", {"link": link_in(mails.mail_to("desk@example.org"))})
         self.wait_for_backup(gavel, owner, folder)
         folder.rename(self.folder / "away")
         gavel.create()
         self.wait_for_failure(gavel, owner, "drive_missing")
-        self.assertIn(f"{folder} no longer exists", text_of(mails.mail_to("desk@example.org", 2)))
-        record = gavel.data_dir / "backups.json"
-        wait_for(lambda: json.loads(record.read_text())["mailed_at"], 10, "the mail is noted")
+        self.assertIn(f"{folder} no longer exists",
+                      read_setup(gavel, owner)["backup"]["failure"]["detail"])
         gavel.restart()
         self.wait_for_failure(gavel, owner, "drive_missing")
         self.assertFalse(folder.exists())
         (self.folder / "away").rename(folder)
         self.wait_for_failure(gavel, owner, None)
         self.wait_for_backup(gavel, owner, folder)
-        self.assertEqual(len(mails.mails()), 2)
 
     @extended
     def test_a_full_drive_and_one_that_is_not_mounted_are_failures(self):

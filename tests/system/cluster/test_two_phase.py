@@ -12,7 +12,7 @@ from harness.figures import note_figure
 from harness.gavel_process import OPERATOR, Platform
 from harness.program import extended, main
 from harness.raft_test import RaftTest
-from harness.waiting import limit_s, wait_for
+from harness.waiting import limit_s, wait_for, wait_until
 
 LAMP = {"name": "Lamp", "starting_bid": 50}
 SERVICES = ("auction_service", "bidding_service", "history_service", "notifier_service")
@@ -194,6 +194,18 @@ class Faults(TwoPhaseTest):
         undecided, aborted = gavel.transactions()
         self.assertEqual((undecided["state"], aborted["state"], aborted["reason"]),
                          ("PENDING", "ABORT", "it was not decided in time"))
+
+    def test_a_write_that_has_moved_to_another_coordinator_does_not_wait_for_the_first(self):
+        gavel = self.platform()
+        for coordinator in ("silent", "second"):
+            vote = gavel.call("POST", "/two_phase/vote_request", {"transaction": {
+                "id": coordinator, "kind": "create", "request": LAMP, "vote_time_ms": 20_000,
+                "participants": ["auction_service"]}}, OPERATOR | {"Idempotency-Key": "lamp"},
+                "auction_service")
+            self.assert_answer(vote, 200, {"vote": "commit"})
+            wait_until(time.time() + 0.4)
+        self.assertEqual([(one["id"], one["state"]) for one in gavel.transactions()],
+                         [("second", "PENDING"), ("silent", "ABORT")])
 
     def test_transactions_survive_crashes_of_a_coordinator(self):
         gavel = self.platform(separate=True, coordinators=2)

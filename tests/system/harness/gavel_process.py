@@ -332,13 +332,13 @@ class Platform:
         answer = self.call("GET", "/auctions", headers=CLUSTER, service="auction_service")
         return int(answer.headers["gavel-index"])
 
+    def settings_of_log(self) -> bytes:
+        return self.call("GET", "/settings", headers=CLUSTER, service="auction_service").body
+
     def settled_log_index(self) -> int:
         """For a test that expects no further entry: the notifier writes one after it is ready.
         REQUIRES: the platform sends mails; without them, that entry is not written."""
-        def settings() -> bytes:
-            return self.call("GET", "/settings", headers=CLUSTER, service="auction_service").body
-
-        wait_for(lambda: b"timed-notice-numbers" in settings(), 20,
+        wait_for(lambda: b"timed-notice-numbers" in self.settings_of_log(), 20,
                  "the notifier has written the entry that follows its first start")
         return self.log_index()
 

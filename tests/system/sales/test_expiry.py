@@ -6,6 +6,7 @@ from __future__ import annotations
 from harness.command import run_gavel
 from harness.figures import note_figure
 from harness.gavel_process import OPERATOR
+from harness.movable_clock import MovableClock
 from harness.program import main
 from harness.sse import StreamReader
 from harness.system_test import SystemTest
@@ -97,6 +98,21 @@ class Expiry(SystemTest):
         ends = [auction["closing_time"] for auction in gavel.auctions()]
         self.assertAlmostEqual(ends[0], end + 60, 3)
         self.assertEqual(ends[1], endless["closing_time"])
+
+
+class SteppedClock(SystemTest):
+    def test_a_clock_that_steps_ahead_ends_no_lot_on_a_single_server(self):
+        clock = MovableClock(self.folder, is_steady_too=False)
+        gavel = self.platform(environment=clock.environment)
+        lot = gavel.create(duration_seconds=1_800)["id"]
+        self.assert_answer(gavel.bid(lot, "alice", 60), 200)
+        gavel.restart()  # else the lot would count as one that was created by a wrong clock
+        clock.advance(3_600)
+        wait_for(lambda: "whose end has passed by this correction" in gavel.one.log(), 60,
+                 "the lot is held")
+        extended = run_gavel("extend", "10m", environment=gavel.environment)
+        self.assertEqual(extended.status, 0, extended)
+        self.assert_answer(gavel.bid(lot, "bob", 70), 200)
 
 
 if __name__ == "__main__":

@@ -85,8 +85,7 @@ class SeparateServices(HealthTest, RaftTest):
         for name in ("history", "notifier", "accounts", "bidding"):
             process = gavel.processes[f"{name}_service"]
             process.kill()
-            self.expect(f"service_lost: {name} service",
-                        failing=("bid",) if name == "bidding" else ())
+            self.expect(f"service_lost: {name} service")
             process.start()
 
         first, second = ("coordinator_lost: " + url_of(port).removeprefix("http://")
@@ -102,6 +101,7 @@ class SeparateServices(HealthTest, RaftTest):
         leader = cluster.wait_leader()
         leader.kill()
         self.expect(f"node_lost: {leader.id}")
+        self.assertIn("an election begins early", cluster.wait_leader().process.log())
         [follower] = cluster.others(leader, cluster.wait_leader())
         follower.kill()
         self.expect("no_majority", f"node_lost: {leader.id}", f"node_lost: {follower.id}",
@@ -152,7 +152,22 @@ class PostgresMachines(HealthTest, PostgresTest):
         self.expect()
         owner = leader_of(machines)
         [self.gavel] = [machine for machine in machines if machine is not owner]
-        self.expect(lose(owner))
+        lost = lose(owner)
+        self.expect(lost)
+
+        self.postgres.query("UPDATE gavel.members SET seen_at = seen_at - interval '2 minutes' "
+                            f"WHERE id = {lost.split()[-1]}", first.log_url)
+        wait_for(lambda: not self.gavel.call("GET", "/api/cluster").json["nodes"], 10,
+                 "the machine is no node any more")
+        self.expect(lost)
+        removed = run_gavel("members", "--remove", lost.split()[-1],
+                            environment=self.gavel.environment)
+        self.assertEqual(removed.status, 0, removed)
+        self.expect()
+        owner.start()
+        owner.stop()  # as a standby
+        self.assertEqual(self.postgres.query("SELECT count(*) FROM gavel.members", first.log_url),
+                         [["1"]])
 
 
 if __name__ == "__main__":

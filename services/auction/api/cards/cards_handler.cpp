@@ -78,6 +78,8 @@ class CardsHandler : public JSONRequestHandler {
             if (book.last_restore().is_waiting || count_held_receipts(book) > 0) {
                 out.flag("restore_waiting", true);
             }
+            if (is_superseded(book)) out.flag("superseded", true);
+            if (newer_copy(book)) out.flag("newer_copy", true);
             {
                 JSONList problems = out.list("problems");
                 for (const auto& [topic, problem] : state.problems()) {

@@ -1,11 +1,14 @@
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <string>
 #include <utility>
 
 #include "common/base/json_writer.h"
+#include "services/auction/api/answers.h"
 #include "services/auction/api/cards/found_json.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/decisions/restores.h"
 #include "services/contract/fields.h"
@@ -61,6 +64,8 @@ class RestoreHandler : public JSONRequestHandler {
           courier_(courier) {
         route("GET", "/restore", internal(AnsweredBy::confirmed_leader), &RestoreHandler::read);
         route("POST", "/restore/confirm", internal(AnsweredBy::leader), &RestoreHandler::confirm);
+        route("POST", "/restore/list", idempotent(internal(AnsweredBy::confirmed_leader)),
+              &RestoreHandler::list);
     }
 
   private:
@@ -68,8 +73,9 @@ class RestoreHandler : public JSONRequestHandler {
         const AuctionBook& book = house_.live().book();
         const LastRestore& restore = book.last_restore();
         JSONObject out(body);
-        out.flag("waiting", restore.is_waiting);
-        out.flag("confirmed", !restore.is_unconfirmed);
+        out.flag("waiting", waits_for_operator(book));
+        out.flag("confirmed", !restore.is_unconfirmed && !is_superseded(book));
+        append_repository(out);
         if (restore.backup_us == 0) {
             out.null("backup_time");
         } else {
@@ -83,24 +89,84 @@ class RestoreHandler : public JSONRequestHandler {
         out.begin("stripe") += found_at_stripe_json(book, courier_, unpaged);
     }
 
+    void append_repository(JSONObject& out) const {
+        constexpr std::array listings = {"none", "running", "done", "failed"};
+        const AuctionBook& book = house_.live().book();
+        if (is_superseded(book)) out.flag("superseded", true);
+        if (RepositoryState::of(book).is_in_use) {
+            const auto listing = house_.wanted_listing().state(house_.scheduler().now_us());
+            out.text("listing", listings.at(static_cast<std::size_t>(listing)));
+        }
+        if (const auto newer = newer_copy(book)) {
+            JSONObject copy(out.begin("newer_copy"));
+            copy.time("time", newer->time_s * 1'000'000);
+            copy.number("entries", static_cast<std::int64_t>(newer->index));
+            copy.text("snapshot", newer->snapshot);
+        }
+    }
+
     Response state() const {
         std::string body;
         append_state(body);
         return JSONResponse::rendered(200, std::move(body));
     }
 
+    CallingAccount caller_of(const JSONRequest& request) const {
+        return find_account(request.caller(), house_.live().book().accounts(),
+                            house_.clock().now_us());
+    }
+
     Response read(const JSONRequest& request) {
-        const CallingAccount caller = find_account(
-            request.caller(), house_.live().book().accounts(), house_.clock().now_us());
+        const CallingAccount caller = caller_of(request);
         if (!caller.role) throw unauthorized(account_needed_message);
         if (is_active_staff(caller)) return state();
         throw HTTPError(403, "the state of a restore is for the staff", account_headers(caller));
     }
 
-    void confirm(const JSONRequest& request, const Responder& respond) {
+    Response list(const JSONRequest& request) {
+        require(AccessMode::accounts, Right::operate, caller_of(request), Relation::nobody);
+        house_.wanted_listing().request(house_.scheduler().now_us());
+        return state();
+    }
+
+    Task<Response> confirm(JSONRequest request) {
+        const Fields fields(request.object());
+        const FinishRestore finish = read_restore_confirmation(fields);
+        const auto without_copy = fields.find("without_newer_copy");
+        const bool passes_over = without_copy && without_copy->flag();
+        const AuctionBook& book = house_.live().book();
+        const bool continues_here = is_superseded(book);
+        if (continues_here || passes_over) {
+            require_caught_up(house_);
+            require(AccessMode::accounts, Right::operate, caller_of(request), Relation::nobody);
+        }
+        if (passes_over) co_await pass_over_newer_copy();
+        if (continues_here) {
+            co_await continue_here(finish.extend_seconds);
+            co_return state();
+        }
         const Render render = render_accepted([this](const Outcome&) { return state(); });
-        submitter_.submit(request, read_restore_confirmation(Fields(request.object())), render,
-                          respond);
+        co_return co_await submitter_.submit(request, finish, render);
+    }
+
+    Task<> pass_over_newer_copy() {
+        const AuctionBook& book = house_.live().book();
+        const auto newer = newer_copy(book);
+        if (!newer) co_return;
+        RepositoryState repository = RepositoryState::of(book);
+        repository.passed_over_s = newer->time_s;
+        SetSetting change{RepositoryState::setting, repository.text_for(book)};
+        co_await submit_and_pause(house_, std::move(change));
+    }
+
+    // This server has lost nothing, so it skips no numbers and drops no mails. The lots get their
+    // time first, because overdue ones end as soon as the wait is over.
+    Task<> continue_here(std::optional<std::int64_t> chosen_seconds) {
+        const ExtendAuctions extension{chosen_seconds.value_or(
+            running_lots(house_.live().book(), house_.clock().now_us()).proposed_seconds)};
+        if (extension.seconds != 0) co_await submit_and_pause(house_, extension);
+        SetSetting end_of_wait{superseded_setting, ""};
+        co_await submit_and_pause(house_, std::move(end_of_wait));
     }
 
     AuctionHouse& house_;

@@ -6,6 +6,7 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/object_response.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/book/decisions/restores.h"
 #include "services/auction/json/presentation_json.h"
 #include "services/auction/json/sale_fields.h"
 #include "services/contract/fields.h"
@@ -85,7 +86,7 @@ class SalesHandler : public JSONRequestHandler {
                 JSONList list = out.list("sales");
                 for (const Sale* const sale : selected) append_sale(list.next(), *sale, view);
             }
-            if (book.last_restore().is_waiting) out.flag("restore_waiting", true);
+            if (waits_for_operator(book)) out.flag("restore_waiting", true);
             out.flag("has_lots_without_sale", book.has_lots_without_sale());
         }));
     }

@@ -41,6 +41,7 @@ class SettingsHandler : public JSONRequestHandler {
                                {"resumed_us", restore.resumed_us},
                                {"mails_dropped_through", restore.mails_dropped_through}};
         }
+        if (house_.holds_results()) body["holds_results"] = true;
         return JSONResponse(200, body);
     }
 

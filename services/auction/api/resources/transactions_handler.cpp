@@ -97,10 +97,13 @@ class TransactionsHandler : public JSONRequestHandler {
     // The coordinator passes the answer on to the client.
     void commit_transaction(const JSONRequest& request, const Responder& respond) {
         std::string id = read_transaction_id(member(request.object(), "transaction_id"));
-        const auto* entry = house_.live().book().transactions().find(id);
-        const bool creates = entry != nullptr && entry->details.creates;
-        submitter_.submit(request, CommitTransaction{std::move(id)},
-                          submitter_.render_auction(request, creates ? 201 : 200), respond);
+        // A new leader may not have applied the prepare yet, so its kind is read after the commit.
+        const auto render = [this, id, lean = request.prefers_minimal()](const Outcome& outcome) {
+            const auto* entry = house_.live().book().transactions().find(id);
+            const bool creates = entry != nullptr && entry->details.creates;
+            return submitter_.render_auction(lean, creates ? 201 : 200)(outcome);
+        };
+        submitter_.submit(request, CommitTransaction{std::move(id)}, render, respond);
     }
 
     void abort_transaction(const JSONRequest& request, const Responder& respond) {

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "common/base/mutant.h"
+#include "common/base/text.h"
 #include "services/auction/book/billing/cards/card_payments.h"
 
 namespace gavel::auction {
@@ -34,7 +35,27 @@ std::uint64_t estimate_last_lost_number(const AuctionBook& book) {
                     limits::max_skipped_invoice_number);
 }
 
+// The time for which guests could not bid, or for which their bids are missing.
+std::int64_t lost_seconds(const AuctionBook& book, std::int64_t now_us) {
+    const LastRestore& restore = book.last_restore();
+    if (restore.is_waiting) {
+        return (book.public_clock().at(now_us) - restore.backup_us) / 1'000'000 -
+               restore.extended_seconds;
+    }
+    const std::string& since_us = book.settings().all().at(superseded_setting).value;
+    return (now_us - parse_number<std::int64_t>(since_us).value_or(now_us)) / 1'000'000;
+}
+
 }  // namespace
+
+bool is_superseded(const AuctionBook& book) {
+    static const std::string name = superseded_setting;
+    return book.settings().all().contains(name);
+}
+
+bool waits_for_operator(const AuctionBook& book) {
+    return book.last_restore().is_waiting || is_superseded(book);
+}
 
 bool must_wait_for_restore(const AuctionBook& book, const Command& command) {
     const AuctionId id = auction_of(command.action);
@@ -66,10 +87,8 @@ RunningLots running_lots(const AuctionBook& book, std::int64_t now_us) {
         ++lots.count;
         if (lot->time_is_over(now_us)) ++lots.overdue;
     }
-    const LastRestore& restore = book.last_restore();
-    if (lots.count == 0 || !restore.is_waiting) return lots;
-    const std::int64_t lost_s =
-        (book.public_clock().at(now_us) - restore.backup_us) / 1'000'000 - restore.extended_seconds;
+    if (lots.count == 0 || !waits_for_operator(book)) return lots;
+    const std::int64_t lost_s = lost_seconds(book, now_us);
     lots.proposed_seconds =
         std::clamp((lost_s + 59) / 60 * 60, least_proposed_seconds, limits::max_extension_seconds);
     return lots;
@@ -116,8 +135,8 @@ Outcome AuctionBook::decide(const FinishRestore& finish, const Command& command)
     if (finish.last_number || restore_.awaits_numbers) {
         billing_.skip_through(finish.last_number.value_or(restore_.last_lost_number));
     }
-    const std::int64_t seconds =
-        finish.extend_seconds.value_or(running_lots(*this, time_us_).proposed_seconds);
+    const std::int64_t seconds = finish.extend_seconds.value_or(
+        restore_.is_waiting ? running_lots(*this, time_us_).proposed_seconds : 0);
     if (restore_.is_waiting) {
         restore_.resumed_us = clock_.at(time_us_);
         if (!finish.sends_mails) restore_.mails_dropped_through = last_index_ - 1;

@@ -9,8 +9,16 @@
 // to a lot. So the proof of a lot can be checked without knowing of the wait.
 namespace gavel::auction {
 
+// A server that finds at its start that the house was restored elsewhere is superseded, and waits
+// in the same way. The owner of the log enforces that wait, and records it in this setting. Its
+// value is the log time at which the wait began.
+inline constexpr const char* superseded_setting = "superseded";
+bool is_superseded(const AuctionBook& book);
+// The house waits for one of the two reasons.
+bool waits_for_operator(const AuctionBook& book);
+
 // True if the command is refused with `restore_waiting`.
-// REQUIRES: book.last_restore().is_waiting
+// REQUIRES: waits_for_operator(book)
 bool must_wait_for_restore(const AuctionBook& book, const Command& command);
 
 // True if the wait postpones what this auction or sale would next do by itself. It postpones ends,
