@@ -268,6 +268,8 @@ export const OUTAGE_MAX_MINUTES = 1_440;
 export const OFF_SITE_PASSWORD_LEAST = 16;
 // No event announces the confirmation of a restore, so pages ask this often while it is missing.
 export const RESTORE_POLL_MS = 3_000;
+export const LISTING_POLL_MS = 500; // while an operator waits for a listing of the repository
+export const PROBLEM_POLL_MS = 15_000; // for the line that shows a problem to the staff
 export const RESTORE_MAX_MINUTES = 43_200;
 export const DOCUMENT_NUMBER_MAX = 999_999_999_999;
 // For paths and lists that the server does not have.

@@ -1,8 +1,9 @@
 // Reads the state of the last restore, and polls it until an operator has confirmed everything.
 
-import { RESTORE_POLL_MS } from '../limits.js';
+import { LISTING_POLL_MS, RESTORE_POLL_MS } from '../limits.js';
 import { answerAt, Loader } from './loader.js';
 import { onReconnect } from './reconnects.js';
+import { read } from './requests.js';
 import { write } from './writes.js';
 
 export class RestoreWatch {
@@ -53,6 +54,21 @@ export class RestoreWatch {
     this.#take(answer);
   }
 
+  /**
+   * Has the server look for a newer off-site copy, and resolves with the state after that. The
+   * server ends a listing after 30 seconds.
+   */
+  async listRepository() {
+    /** @type {{answer: Api.Restore}} */
+    let { answer } = await write('POST', 'api/restore/list', null);
+    while (answer.listing === 'running') {
+      await new Promise((resolve) => { setTimeout(resolve, LISTING_POLL_MS); });
+      answer = await read('api/restore');
+    }
+    this.refresh();
+    return answer;
+  }
+
   refresh() {
     this.#loader.refresh();
   }
@@ -67,5 +83,5 @@ export class RestoreWatch {
 
 /** @param {Api.Restore} state */
 function isPending(state) {
-  return !(state.confirmed && state.desk_payments_entered);
+  return !(state.confirmed && state.desk_payments_entered) || state.newer_copy !== undefined;
 }

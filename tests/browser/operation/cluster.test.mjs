@@ -131,10 +131,13 @@ scenario('without a majority Setup and Status tell an operator why they show les
     const { page } = dashboard;
     const made = await send('POST', `${gavel.gatewayUrl}/api/links`, { role: 'operator', uses: 1 },
       { Authorization: `Bearer ${adminToken}` });
+    // The gateway would remember an operator who has read the verdict before the outage.
+    await page.route('**/api/cluster', (route) => route.fulfill({ json: { nodes: [] } }));
     await dashboard.go(new URL((await made.json()).link).hash);
     await dashboard.join('Olga');
     await expectText(page.locator('.next-steps'), /lots/);
     await Promise.all([1, 2].map((id) => gavel.kill(id)));
+    await page.unroute('**/api/cluster');
     await dashboard.go('#/operators/setup');
     const notice = page.locator('.setup-notice:visible', { hasText: 'cannot be read or changed' });
     await expectText(notice, /keeps trying/, 20_000 * SLOWNESS);

@@ -92,3 +92,53 @@ test('the checkout offers the page before it issues a document', async (t) => {
   await expectCount(otto.part('.restore-notice'), 0);
   assert.deepEqual(room.problems, []);
 });
+
+// The server's side of these states is in tests/system/backups/test_two_servers.py.
+async function visitWith(t, members) {
+  const room = await GalaRoom.open(t, browser(), 'en-GB');
+  await restore(room, ['--wait']);
+  const otto = await room.visit('Otto', 'operator', '#/operators');
+  await otto.page.route(/api\/restore(\/list)?$/, async (route) => {
+    const response = await route.fetch();
+    const state = await response.json();
+    await route.fulfill({ response, json: state.waiting ? { ...state, ...members } : state });
+  });
+  await otto.go('#/operators/restore');
+  return otto;
+}
+
+test('the page asks before a restore goes on without a newer copy', async (t) => {
+  const copy = { time: 1.8e9, entries: 50, snapshot: '442ab425' };
+  const otto = await visitWith(t, { listing: 'done', newer_copy: copy });
+  await otto.shows('.restore', 'The old server has made a newer copy', '--snapshot 442ab425');
+  await otto.press('Go on without the newer copy');
+  await otto.shows('dialog', 'Its latest bids and payments are missing here');
+  const sent = otto.page.waitForRequest('**/api/restore/confirm');
+  await otto.confirm('Go on without the newer copy');
+  assert.equal((await sent).postDataJSON().without_newer_copy, true);
+  await otto.shows('.restore', 'One step of the restore is left');
+});
+
+test('a superseded server asks only whether it should continue', async (t) => {
+  const otto = await visitWith(t, { superseded: true });
+  await otto.shows('.restore', 'restored on another server');
+  await expectCount(otto.page.locator('.restore-steps > li:visible'), 0);
+  await otto.press('Continue here');
+  await otto.shows('dialog', 'It skips no document numbers');
+  await otto.confirm('Continue here');
+  await otto.shows('.restore', 'This server continues');
+});
+
+test('the staff’s pages show a problem in one line, which leads to the page Status', async (t) => {
+  const room = await GalaRoom.open(t, browser(), 'en-GB');
+  const otto = await room.visit('Otto', 'operator', '#/operators/status');
+  const problems = [{ code: 'cards_failing', subject: '' }, { code: 'node_lost', subject: '2' }];
+  await otto.page.route('**/api/cluster', (route) => route.fulfill(
+    { json: { nodes: [], events: [], health: { state: 'degraded', problems } } }));
+  await otto.go('#/operators/sales');
+  await otto.shows('.problem-notice', 'Calls to Stripe fail, and there is 1 more problem.');
+  await otto.inspect('problem-notice');
+  await otto.follow('See the status');
+  await otto.shows('.health-problems', 'Calls to Stripe fail');
+  await expectCount(otto.page.locator('.problem-notice:visible'), 0);
+});

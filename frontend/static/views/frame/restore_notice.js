@@ -21,14 +21,17 @@ export class RestoreNotice {
     if (this.root.hidden || !restore?.state) return;
     const words = pendingWords(restore.state);
     setText(this.#words, identity.isOperator ? words : `${words} ${texts.restore.askOperator}`);
+    setText(this.#link, restore.state.superseded ? texts.restore.decide : texts.restore.open);
     this.#link.hidden = !identity.isOperator;
   }
 }
 
 /** @param {Api.Restore} restore */
-export function pendingWords({ waiting, confirmed }) {
-  if (waiting) return texts.restore.waiting;
-  return confirmed ? texts.restore.onlyPayments : texts.restore.unconfirmed;
+export function pendingWords(restore) {
+  if (restore.superseded) return texts.restore.superseded;
+  if (restore.waiting) return texts.restore.waiting;
+  if (!restore.confirmed) return texts.restore.unconfirmed;
+  return restore.desk_payments_entered ? texts.restore.onlyNewerCopy : texts.restore.onlyPayments;
 }
 
 /**

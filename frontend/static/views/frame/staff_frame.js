@@ -1,5 +1,5 @@
 // The frame around all pages of the staff: it finds the sale of an address, and draws the sidebar,
-// the page's heading, the mark of a rehearsal and the notice of a restore.
+// the page's heading, the mark of a rehearsal, and the notices of a problem and a restore.
 
 import { OpenWorkWatch } from '../../connection/open_work.js';
 import { RestoreWatch } from '../../connection/restore.js';
@@ -8,6 +8,7 @@ import { addressIn, hashOf, replaceHash } from '../../parts/router.js';
 import { NO_SALE } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 import { saleHash } from './page_sale.js';
+import { ProblemNotice } from './problem_notice.js';
 import { RestoreNotice } from './restore_notice.js';
 import { routeOf, saleFor, withSale } from './routes.js';
 import { Sidebar } from './sidebar.js';
@@ -32,6 +33,7 @@ export class StaffFrame {
   #work;
   #sidebar;
   #restoreNotice = new RestoreNotice();
+  #problemNotice = new ProblemNotice();
   #rehearsal = element('aside', {
     className: 'rehearsal-mark', hidden: true, ariaLabel: texts.frame.rehearsal,
   }, element('b', {}, texts.frame.rehearsal), ' ', texts.frame.rehearsalHint);
@@ -57,7 +59,7 @@ export class StaffFrame {
     this.#sidebar = new Sidebar(model, (saleId) => this.#choose(saleId));
     document.querySelector('.masthead .nav')?.after(...this.#sidebar.nodes);
     document.getElementById('main')?.before(this.#rehearsal);
-    document.getElementById('main')?.prepend(this.#restoreNotice.root);
+    document.getElementById('main')?.prepend(this.#problemNotice.root, this.#restoreNotice.root);
   }
 
   /**
@@ -133,6 +135,10 @@ export class StaffFrame {
     const isAtDesk = page !== null && identity.isAtDesk;
     this.#model.restore?.follow(isAtDesk);
     this.#restoreNotice.draw(this.#model, isAtDesk && page !== STAFF_PAGES.restore);
+    const { status, auctioneer } = STAFF_PAGES;
+    const isStaff = page !== null && (identity.isAtDesk || identity.mayAudit);
+    this.#problemNotice.draw(isStaff && page !== status && page !== auctioneer,
+      status.may(identity));
     this.#rehearsal.hidden = page === null || !needsSale(page) || !sale?.rehearsal;
     for (const node of this.#sidebar.nodes) node.hidden = page === null;
     if (page === null) return;

@@ -19,8 +19,8 @@ export class NumberStep {
     { least: 1, most: DOCUMENT_NUMBER_MAX });
   root = step(texts.restore.numbers, this.#last, this.#advice, this.#next.root);
   /** @param {Api.Restore} restore */
-  draw({ confirmed, numbers, held_receipts: count }) {
-    this.root.hidden = confirmed;
+  draw({ confirmed, superseded, numbers, held_receipts: count }) {
+    this.root.hidden = confirmed || superseded === true;
     const last = texts.restore.lastNumbers({
       invoice: String(numbers.last_invoice), statement: String(numbers.last_statement),
       receipt: String(numbers.last_gift_receipt),
@@ -52,7 +52,8 @@ export class DeskStep {
   this.#later, this.#entered.root);
 
   /** @param {Api.Restore} restore */
-  draw({ waiting, confirmed, numbers, desk_payments_entered: isEntered }) {
+  draw({ waiting, confirmed, superseded, numbers, desk_payments_entered: isEntered }) {
+    this.root.hidden = superseded === true || (confirmed && isEntered);
     this.#later.hidden = waiting || numbers.confirmed;
     // If this step is all that is left, the page's button confirms it.
     this.#entered.root.hidden = confirmed || isEntered;
@@ -103,8 +104,8 @@ export class MailStep {
     element('a', { href: '#/operators/mails' }, texts.restore.seeMails)), this.#sends.root);
 
   /** @param {Api.Restore} restore */
-  draw({ waiting, waiting_mails: count }) {
-    this.root.hidden = !waiting;
+  draw({ waiting, superseded, waiting_mails: count }) {
+    this.root.hidden = !waiting || superseded === true;
     setText(this.#count, count === undefined ? '' : texts.restore.waitingMails({ count }));
   }
 

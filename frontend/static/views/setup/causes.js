@@ -33,6 +33,7 @@ const CAUSES = {
   no_repository: texts.causes.noRepository,
   other_house: texts.causes.otherHouse,
   storage_full: texts.causes.storageFull,
+  request_cap: texts.causes.requestCap,
   locked: texts.causes.locked,
   other: texts.causes.other,
 };

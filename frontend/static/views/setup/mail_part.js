@@ -18,6 +18,8 @@ const PLAIN = { autocapitalize: 'off', spellcheck: false };
 export class MailPart {
   #watch;
   #state = element('p', { className: 'setup-state data' });
+  #alarms = element('p');
+  #monitor = element('p', { className: 'data' });
   #host = new Field(texts.setup.mailHost, textInput('host', PLAIN), texts.setup.mailHostHint);
   #port = new Field(texts.setup.mailPort,
     textInput('port', { inputMode: 'numeric', value: '587' }), texts.setup.mailPortHint);
@@ -47,7 +49,8 @@ export class MailPart {
     this.#testForm = new SetupForm(watch, [], [this.#testTo.root,
       actions(element('button', { className: 'button', textContent: texts.mails.sendTest })),
     ], () => this.#testSaved());
-    this.root = element('div', {}, this.#state, this.#form.root, this.#testForm.root);
+    this.root = element('div', {}, this.#state, this.#form.root, this.#testForm.root,
+      element('div', { className: 'setup-alarms' }, this.#alarms, this.#monitor));
   }
 
   /** @param {Api.Setup} setup */
@@ -55,6 +58,10 @@ export class MailPart {
     const { mail } = setup;
     setText(this.#state, mail === null ? texts.setup.noMail
       : texts.setup.mailThrough({ from: mail.from, server: mail.server }));
+    this.#alarms.hidden = mail === null;
+    setText(this.#alarms, setup.has_operator_address === false ? texts.setup.noOperatorAddress
+      : texts.setup.problemsMailed);
+    setText(this.#monitor, texts.setup.uptimeMonitor({ url: `${setup.address.url}/api/health` }));
     this.#form.draw(setup);
     this.#turnOff.hidden = mail === null;
     this.#testForm.root.hidden = mail === null || !mayChange(setup);

@@ -51,7 +51,9 @@ export class SetupNotices {
   draw({ restore }, openPart) {
     const { setup } = this.#watch;
     if (setup === null) return;
-    const { outage, address, failure } = setup;
+    const { address, failure } = setup;
+    // A superseded server asks for the lots' time together with its decision.
+    const outage = restore?.state?.superseded ? null : setup.outage;
     // Until a restore is confirmed, its own page lists the missing settings.
     const toEnter = restore?.isPending ? [] : setup.to_enter;
     const offSite = openPart === 'off_site' ? '' : offSiteTrouble(setup.off_site);

@@ -2,7 +2,7 @@
 
 import { element, timeElement } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
-import { wordsForProblem } from './problem_words.js';
+import { wordsForProblem } from '../frame/problem_words.js';
 import { ShortList } from './short_list.js';
 
 export class EventsPanel {

@@ -4,7 +4,7 @@ import { formatMilliseconds, formatTenths, formatWhole } from '../../format/loca
 import { CLUSTER_NODES_SHOWN } from '../../limits.js';
 import { element, setData } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
-import { serviceName } from './problem_words.js';
+import { serviceName } from '../frame/problem_words.js';
 
 /** The other services follow the log, and are drawn behind it. */
 const BEFORE_LOG = ['bidding service', 'accounts service'];

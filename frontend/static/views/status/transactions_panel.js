@@ -10,7 +10,7 @@ import { dataText } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
 import { language } from '../../texts/texts.js';
 import { showNoAnswer } from '../frame/table_panel.js';
-import { serviceName } from './problem_words.js';
+import { serviceName } from '../frame/problem_words.js';
 import { ShortList } from './short_list.js';
 
 const STATES = {

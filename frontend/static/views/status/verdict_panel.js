@@ -4,7 +4,7 @@ import { locale } from '../../format/locale.js';
 import { element, setData, setText } from '../../parts/element.js';
 import { manualLink } from '../../parts/manual_link.js';
 import { texts } from '../../texts/staff_texts.js';
-import { wordsForProblem } from './problem_words.js';
+import { wordsForProblem } from '../frame/problem_words.js';
 
 const BADGES = {
   ok: { words: '', tone: 'good' },
@@ -70,7 +70,14 @@ function linesOf(cluster) {
       : { fact: texts.health.forStaff, consequence: texts.health.howToSee };
     return [...nodes, { ...words, remedy: 'monitoring.html#the-verdict-on-health' }];
   }
-  const others = problems.filter(({ code: cause }) => cause !== 'node_lost').map(wordsForProblem);
+  const others = problems.flatMap((problem) => {
+    const { code: cause } = problem;
+    if (cause !== 'node_lost') return [wordsForProblem(problem)];
+    // On PostgreSQL, a machine that has been lost for a minute is no longer listed as a node.
+    const isListed = cluster.log !== 'postgresql'
+      || cluster.nodes.some(({ node_id: id }) => String(id) === problem.subject);
+    return isListed ? [] : [{ ...wordsForProblem(problem), consequence: texts.health.lostMachine }];
+  });
   return state === 'down' ? [...others, ...nodes] : [...nodes, ...others];
 }
 
