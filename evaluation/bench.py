@@ -29,6 +29,7 @@ class Bench:
     def __init__(self, arguments: argparse.Namespace):
         self.quick = arguments.quick
         self.rounds = arguments.rounds or (1 if self.quick else 3)
+        self.has_usual_rounds = not (arguments.rounds or self.quick)
         self.seconds = arguments.seconds or (0.3 if self.quick else 5)
         self.build = arguments.build
         self.program = str((arguments.executable or self.build / "gavel").resolve())
@@ -89,10 +90,12 @@ class Bench:
         with self.gavel(data, **how) as server:
             return self.load(server, *options)
 
-    def in_turns(self, cases: Mapping[Case, Callable[[], Result]]) -> dict[Case, list[Result]]:
-        """The results of all rounds, by case."""
+    def in_turns(self, cases: Mapping[Case, Callable[[], Result]],
+                 usual_rounds: int = 0) -> dict[Case, list[Result]]:
+        """The results of all rounds, by case. `usual_rounds` replaces the default of --rounds."""
         results: dict[Case, list[Result]] = {name: [] for name in cases}
-        for number in range(self.rounds):
+        rounds = usual_rounds if usual_rounds and self.has_usual_rounds else self.rounds
+        for number in range(rounds):
             for name in list(cases) if number % 2 == 0 else reversed(list(cases)):
                 print(f"round {number + 1}: {name}", file=sys.stderr)
                 results[name].append(cases[name]())

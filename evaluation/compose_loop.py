@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import contextlib
 import functools
-import itertools
 import json
 import os
 import re
@@ -18,10 +17,10 @@ import subprocess
 import sys
 import tempfile
 import time
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Callable
+from typing import Callable, Iterator
 
+import failover
 import servers
 from bench import TOOL_LIMIT_S, Bench, Result, median, table
 from real_bids import house
@@ -31,7 +30,6 @@ ROOT = Path(__file__).resolve().parent.parent
 BUILT_EXECUTABLE = re.compile(r"--from=build \S+")
 PROXY = "services/runner/deploy/internet"  # docker-compose demands the folders of all profiles
 SETTLE_S = 1.2  # for the delayed messages and writes of the round before
-BID_PAUSE_S = 0.02
 
 Round = Callable[[], Result]
 
@@ -103,27 +101,21 @@ def timed_loop(url: str) -> Result:
     return {"value": 1000 * report["window_s"] / report["settings"]["iterations"]}
 
 
-def pause_without_leader(installation: Installation) -> Result:
-    """The slowest bid of one client who keeps bidding while the leader is killed."""
-    api = f"{installation.url}/api"
-    lot = servers.exchange(f"{api}/auctions", {"name": "Lamp", "starting_bid": 1})["auction"]["id"]
-    leader = f"raft_node_{servers.exchange(f'{api}/cluster')['leader_id']}"
-    slowest_s = 0.0
-    with ThreadPoolExecutor(1) as pool:
-        kill = pool.submit(installation.compose, "kill", leader)
-        for amount in itertools.count(2):
-            is_last, began = kill.done(), time.monotonic()
-            servers.exchange(f"{api}/auctions/{lot}/bid", {"bidder": "ann", "amount": amount},
-                             {"Idempotency-Key": f"{lot}-{amount}"})
-            slowest_s = max(slowest_s, time.monotonic() - began)
-            if is_last:
-                break
-            time.sleep(BID_PAUSE_S)
-        kill.result()
-    installation.compose("start", leader)
+@contextlib.contextmanager
+def killed(installation: Installation, container: str) -> Iterator[None]:
+    installation.compose("kill", container)
+    yield
+    installation.compose("start", container)
     time.sleep(SETTLE_S)
     wait_for(lambda: is_whole(installation.url), "all nodes run")
-    return {"value": 1000 * slowest_s}
+
+
+def pause_without_leader(installation: Installation) -> Result:
+    """The longest pause of a bidder, a seller or a viewer when the leader is killed."""
+    leader = servers.exchange(f"{installation.url}/api/cluster")["leader_id"]
+    with failover.clients_of(installation.url) as steps:
+        pauses = failover.pauses(steps, killed(installation, f"raft_node_{leader}"))
+    return {"value": 1000 * max(pauses.values())}
 
 
 def prepare_loop(installation: Installation) -> Round:

@@ -113,16 +113,21 @@ class Server:
 
     def __enter__(self) -> Server:
         try:
-            for name, (command, environment) in self.commands.items():
-                with open(self.folder / f"{name}.log", "ab") as log:
-                    self.processes[name] = subprocess.Popen(
-                        command, env={**os.environ, **environment}, stdin=subprocess.DEVNULL,
-                        stdout=log, stderr=log)
+            for name in self.commands:
+                self.start(name)
             self._wait_until_ready()
         except BaseException:
             self.__exit__()
             raise
         return self
+
+    def start(self, name: str) -> None:
+        """Starts one of the processes, perhaps again."""
+        command, environment = self.commands[name]
+        with open(self.folder / f"{name}.log", "ab") as log:
+            self.processes[name] = subprocess.Popen(
+                command, env={**os.environ, **environment}, stdin=subprocess.DEVNULL, stdout=log,
+                stderr=log)
 
     def __exit__(self, *_) -> None:
         for process in self.processes.values():
