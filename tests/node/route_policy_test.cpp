@@ -157,6 +157,19 @@ TEST_CASE("a deposed leader answers a route only as far as its policy allows") {
     }
 }
 
+TEST_CASE("a deposed leader does not refuse an account that its successor has created") {
+    Cluster cluster;
+    cluster.let_it_lead();
+    const std::string lot = cluster.make(tested);
+    const raft::NodeId successor = cluster.cut_it_off();
+    REQUIRE(cluster.send(successor, "POST", "/accounts", R"({"role":"bidder"})")->status() == 201);
+    const std::string bid = R"({"bidder":"#1","amount":5})";
+    CHECK(cluster.send(tested, "POST", lot + "/bid", bid)->status() == 503);
+    CHECK(
+        cluster.send(successor, "POST", lot + "/bid", R"({"bidder":"#2","amount":5})")->status() ==
+        400);
+}
+
 TEST_CASE("a node without a leader answers exactly the routes that need none") {
     Tier tier(3);
     const auto alone = tier.follower();
