@@ -7,23 +7,16 @@
 #include "services/auction/attachments/submit_task.h"
 
 namespace gavel::auction {
-namespace {
-
-Task<> submit_and_pause_at(AuctionHouse* house, Action action) {
-    const LogResult logged = co_await submit_command(*house, std::move(action));
-    if (!logged.outcome) throw HTTPError(answer_for(logged.error));
-    co_await next_turn(house->scheduler());
-}
-
-}  // namespace
 
 void require_caught_up(const AuctionHouse& house) {
     const SubmitError missing = house.not_caught_up();
     if (missing != SubmitError::none) throw HTTPError(answer_for(missing));
 }
 
-Task<> submit_and_pause(AuctionHouse& house, Action action) {
-    return submit_and_pause_at(&house, std::move(action));
+Task<> submit_and_pause(AuctionHouse* house, Action action, std::optional<IdempotencyKey> key) {
+    const LogResult logged = co_await submit_command(*house, std::move(action), std::move(key));
+    if (!logged.outcome) throw HTTPError(answer_for(logged.error));
+    co_await next_turn(house->scheduler());
 }
 
 LedgerRead::LedgerRead(SaleId id, const SalesWithLedgers* sales) : id_(id) {

@@ -117,7 +117,7 @@ class RepositoryHandler : public JSONRequestHandler {
     }
 
     Task<> set(std::string name, std::string value) {
-        return submit_and_pause(house_, SetSetting{std::move(name), std::move(value)});
+        return submit_and_pause(&house_, SetSetting{std::move(name), std::move(value)});
     }
 
     AuctionHouse& house_;

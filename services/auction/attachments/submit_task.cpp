@@ -4,9 +4,11 @@
 
 namespace gavel::auction {
 
-Task<LogResult> submit_command(AuctionHouse& house, Action action) {
-    return task_from<LogResult>(
-        [&](const auto& done) { house.submit({.action = std::move(action)}, done); });
+Task<LogResult> submit_command(AuctionHouse& house, Action action,
+                               std::optional<IdempotencyKey> key) {
+    return task_from<LogResult>([&](const auto& done) {
+        house.submit({.idempotency = std::move(key), .action = std::move(action)}, done);
+    });
 }
 
 }  // namespace gavel::auction

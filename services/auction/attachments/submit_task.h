@@ -19,6 +19,7 @@ struct LogResult {
 
 // AuctionHouse::submit() as a task, for a command that the house makes by itself. It checks no
 // rights, so the commands of clients pass through Submitter instead.
-Task<LogResult> submit_command(AuctionHouse& house, Action action);
+Task<LogResult> submit_command(AuctionHouse& house, Action action,
+                               std::optional<IdempotencyKey> key = {});
 
 }  // namespace gavel::auction

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from harness.accounts import ACCOUNTS, people
@@ -43,6 +44,7 @@ class TwoServers(OffSiteTest):
         old.call("POST", "/api/sign_in", {"link": link_in(mails.mail_to("ann@example.org"))})
         lot = f"/api/auctions/{old.create(headers=OPERATOR, duration_seconds=DAY_S)['id']}"
         self.assert_answer(old.call("POST", f"{lot}/bid", {"amount": 60}, ann.headers), 200)
+        running = old.create(headers=OPERATOR, duration_seconds=DAY_S)
         wait_copied(old)
         old.kill()
 
@@ -69,7 +71,12 @@ class TwoServers(OffSiteTest):
                          (True, True, False))
         self.assertEqual(len(mails.mails()), 1)
 
-        self.confirm(old)
+        # Simultaneous confirmations extend the running lots once.
+        with ThreadPoolExecutor(8) as pool:
+            list(pool.map(self.confirm, [old] * 8))
+        extended = old.call("GET", f"/api/auctions/{running['id']}").json["auction"]
+        self.assertAlmostEqual(extended["closing_time"],
+                               running["closing_time"] + state["lots"]["proposed_seconds"], delta=1)
         self.assertEqual(restore_of(old)["numbers"]["proposed_next"], 1)
         self.assertIn("Won", mails.mail_to("ann@example.org", 2)["Subject"])
         wait_copied(old)

@@ -156,17 +156,22 @@ class RestoreHandler : public JSONRequestHandler {
         RepositoryState repository = RepositoryState::of(book);
         repository.passed_over_s = newer->time_s;
         SetSetting change{RepositoryState::setting, repository.text_for(book)};
-        co_await submit_and_pause(house_, std::move(change));
+        co_await submit_and_pause(&house_, std::move(change));
     }
 
     // This server has lost nothing, so it skips no numbers and drops no mails. The lots get their
-    // time first, because overdue ones end as soon as the wait is over.
+    // time first, because overdue ones end as soon as the wait is over. The extension has the start
+    // of the wait as its key, so a repeated or simultaneous confirmation adds no more time.
     Task<> continue_here(std::optional<std::int64_t> chosen_seconds) {
-        const ExtendAuctions extension{chosen_seconds.value_or(
-            running_lots(house_.live().book(), house_.clock().now_us()).proposed_seconds)};
-        if (extension.seconds != 0) co_await submit_and_pause(house_, extension);
+        const AuctionBook& book = house_.live().book();
+        if (!is_superseded(book)) co_return;
+        const ExtendAuctions extension{
+            chosen_seconds.value_or(running_lots(book, house_.clock().now_us()).proposed_seconds)};
+        const IdempotencyKey key{superseded_setting,
+                                 book.settings().all().at(superseded_setting).value};
+        if (extension.seconds != 0) co_await submit_and_pause(&house_, extension, key);
         SetSetting end_of_wait{superseded_setting, ""};
-        co_await submit_and_pause(house_, std::move(end_of_wait));
+        co_await submit_and_pause(&house_, std::move(end_of_wait));
     }
 
     AuctionHouse& house_;
