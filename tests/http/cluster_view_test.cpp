@@ -86,7 +86,7 @@ std::string request_counts(const ViewedCluster::Fakes& fakes) {
     return text;
 }
 
-TEST_CASE("nobody is asked while answers arrive in time") {
+TEST_CASE("the view polls no node while responses arrive in time") {
     ViewedCluster c;
     c.bid();
     c.run_ms(190);

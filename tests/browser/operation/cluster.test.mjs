@@ -131,7 +131,7 @@ scenario('without a majority Setup and Status tell an operator why they show les
     const { page } = dashboard;
     const made = await send('POST', `${gavel.gatewayUrl}/api/links`, { role: 'operator', uses: 1 },
       { Authorization: `Bearer ${adminToken}` });
-    // The gateway would remember an operator who has read the verdict before the outage.
+    // The gateway remembers operators who read the verdict before an outage. This one must stay unknown.
     await page.route('**/api/cluster', (route) => route.fulfill({ json: { nodes: [] } }));
     await dashboard.go(new URL((await made.json()).link).hash);
     await dashboard.join('Olga');
