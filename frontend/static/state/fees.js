@@ -11,6 +11,9 @@ const UNITS_IN_ONE = 10 ** AMOUNT_DECIMALS;
 const HUNDRED_PERCENT = 100_000n;
 
 const unitsOf = (/** @type {number} */ amount) => BigInt(Math.round(amount * UNITS_IN_ONE));
+const amountOf = (/** @type {bigint} */ units) => Number(units) / UNITS_IN_ONE;
+const stepOf = (/** @type {string | null} */ currency) => (
+  10n ** BigInt(AMOUNT_DECIMALS - decimalsOf(currency)));
 const rateOf = (/** @type {number} */ percent) => BigInt(Math.round(percent * 1_000));
 
 /**
@@ -40,7 +43,7 @@ export function amountDue({ units = 1 }, price) {
  * @returns {{premium: number, tax: number, total: number}}
  */
 export function costOf(price, fees, currency) {
-  const step = 10n ** BigInt(AMOUNT_DECIMALS - decimalsOf(currency));
+  const step = stepOf(currency);
   const divisor = HUNDRED_PERCENT * step;
   const rounded = (/** @type {bigint} */ product) => ((product + divisor / 2n) / divisor) * step;
   const hammer = unitsOf(price);
@@ -57,23 +60,42 @@ export function costOf(price, fees, currency) {
   // Tax is rounded once for each rate.
   const tax = onHammer === onPremium ? rounded((hammer + premium) * onHammer)
     : rounded(hammer * onHammer) + rounded(premium * onPremium);
-  const amountOf = (/** @type {bigint} */ units) => Number(units) / UNITS_IN_ONE;
   return {
     premium: amountOf(premium), tax: amountOf(tax), total: amountOf(hammer + premium + tax),
   };
 }
 
 /**
- * The sums of an invoice with these lines. Tax is rounded once for each rate.
- * @param {{amount: number, tax_percent?: number}[]} lines
+ * @param {bigint} gross
+ * @param {number} percent
  * @param {string} currency
  */
+function taxIn(gross, percent, currency) {
+  const step = stepOf(currency);
+  const divisor = (HUNDRED_PERCENT + rateOf(percent)) * step;
+  return ((gross * rateOf(percent) + divisor / 2n) / divisor) * step;
+}
+
+/**
+ * The sums of an invoice with these lines. Tax that is added to prices is rounded once for each
+ * rate, and tax that a price includes is rounded for its line.
+ * @param {{amount: number, tax_percent?: number, price_includes_tax?: boolean}[]} lines
+ * @param {string} currency
+ * @returns {{priced: number, tax: number, total: number}} priced: the sum of the amounts
+ */
 export function sumOfLines(lines, currency) {
-  const sum = (/** @type {number[]} */ amounts) => (
-    Number(amounts.reduce((units, amount) => units + unitsOf(amount), 0n)) / UNITS_IN_ONE);
-  const rates = [...new Set(lines.map((line) => line.tax_percent))];
-  const nets = rates.map((rate) => (
-    sum(lines.filter((line) => line.tax_percent === rate).map(({ amount }) => amount))));
-  const taxes = rates.map((rate, i) => costOf(nets[i], { hammer_tax_percent: rate }, currency).tax);
-  return { net: sum(nets), tax: sum(taxes), total: sum([...nets, ...taxes]) };
+  let [priced, included, added] = [0n, 0n, 0n];
+  /** @type {Map<number, bigint>} by rate */
+  const nets = new Map();
+  for (const { amount, tax_percent: rate = 0, price_includes_tax: isGross } of lines) {
+    priced += unitsOf(amount);
+    if (isGross) included += taxIn(unitsOf(amount), rate, currency);
+    else nets.set(rate, (nets.get(rate) ?? 0n) + unitsOf(amount));
+  }
+  for (const [rate, net] of nets) {
+    added += unitsOf(costOf(amountOf(net), { hammer_tax_percent: rate }, currency).tax);
+  }
+  return {
+    priced: amountOf(priced), tax: amountOf(included + added), total: amountOf(priced + added),
+  };
 }

@@ -25,8 +25,9 @@ export function isFree(line) {
  * @param {boolean} withTax
  * @param {string} currency
  */
-function priceOf({ unit_price: price = 0, tax_percent: rate }, count, withTax, currency) {
-  return Number((price * count * (withTax ? 1 + rate / 100 : 1)).toFixed(decimalsOf(currency)));
+function priceOf(line, count, withTax, currency) {
+  const factor = withTax && line.amount_with_tax === undefined ? 1 + line.tax_percent / 100 : 1;
+  return Number(((line.unit_price ?? 0) * count * factor).toFixed(decimalsOf(currency)));
 }
 
 /**
@@ -40,6 +41,7 @@ export function unitsLeft(lines, line) {
 
 export class ReducedLineFields {
   #all;
+  #amount;
   #lines;
   #choice;
   #seats = new ReturnedSeats();
@@ -49,7 +51,8 @@ export class ReducedLineFields {
     texts.checkout.returnedHint);
 
   /**
-   * Fills in the amount of the returned units: with tax for a refund, and without for a discount.
+   * Fills in the amount of the returned units: with tax for a refund, and for a discount only if the
+   * line's price includes tax.
    * @param {Paper} paper
    * @param {import('../../parts/amount_field.js').AmountField} amount
    * @param {boolean} withTax
@@ -57,6 +60,7 @@ export class ReducedLineFields {
   constructor(paper, amount, withTax) {
     const { lines, currency } = paper;
     this.#all = lines;
+    this.#amount = amount;
     // A free ticket has nothing to refund.
     this.#lines = lines.filter((line) => line.kind !== 'discount' && !(withTax && isFree(line)));
     this.#choice = new Field(texts.checkout.reducedLine, element('select', { name: 'reduced' },
@@ -71,7 +75,7 @@ export class ReducedLineFields {
     this.#seats.load(paper).then(warn);
     this.#choice.control.addEventListener('input', () => {
       const line = this.#line;
-      this.#seats.show(line);
+      this.#show(line);
       this.#quantity.control.value = line && withTax && this.#seats.hasSeats
         ? this.#unitsFor(line, amount.peek({ currency }), currency) : '';
     });
@@ -95,7 +99,13 @@ export class ReducedLineFields {
   choose(line) {
     this.#choice.control.value = String(this.#lines.indexOf(line));
     this.#quantity.root.hidden = line.kind !== 'item';
+    this.#show(line);
+  }
+
+  /** @param {Api.InvoiceLine | undefined} line */
+  #show(line) {
     this.#seats.show(line);
+    this.#amount.setHint(line?.amount_with_tax === undefined ? '' : texts.checkout.grossHint);
   }
 
   get namesLine() { return this.#line !== undefined; }

@@ -4,7 +4,7 @@ import { formatMoneyBriefly, formatWhole } from '../../format/locale.js';
 import { AMOUNT_DECIMALS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { displayName } from '../../state/account_names.js';
-import { costOf as costWithFees } from '../../state/fees.js';
+import { sumOfLines } from '../../state/fees.js';
 import { texts } from '../../texts/texts.js';
 
 const GIVERS_SHOWN = 6;
@@ -55,8 +55,8 @@ export function costOf({ price = 0 }, quantity) {
  * @param {number} amount
  * @param {string} currency
  */
-export function totalWords({ tax_percent: rate }, amount, currency) {
-  const { total } = costWithFees(amount, { hammer_tax_percent: rate }, currency);
+export function totalWords(item, amount, currency) {
+  const { total } = sumOfLines([{ ...item, amount }], currency);
   return formatMoneyBriefly(total, currency);
 }
 

@@ -4,7 +4,7 @@ import { editSale, saveItem } from '../../connection/staff_requests.js';
 import { formatForField, readAmount } from '../../format/amounts.js';
 import { countIn } from '../../format/typed_count.js';
 import { AmountField } from '../../parts/amount_field.js';
-import { select, textInput } from '../../parts/controls.js';
+import { check, select, textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
@@ -46,6 +46,11 @@ export function askForItem(sale, firstKind, item) {
   };
   kind.control.addEventListener('input', showKind);
   showKind();
+  const gross = check('price_includes_tax', texts.orders.includesTax,
+    item === undefined || item.price_includes_tax === true);
+  const showTax = () => { gross.root.hidden = !/[1-9]/.test(form.tax_percent.value); };
+  form.tax_percent.control.addEventListener('input', showTax);
+  showTax();
   const pair = (/** @type {{root: HTMLElement}[]} */ ...fields) => (
     element('div', { className: 'item-pair' }, ...fields.map(({ root }) => root)));
   return askAndSend({
@@ -53,7 +58,7 @@ export function askForItem(sale, firstKind, item) {
     content: [form.name.root, ...isAppeal
       ? [form.levels.root, presentation.levelTexts, form.goal.root]
       : [kind.root, pair(form.price, form.seats), pair(form.stock, form.max_per_buyer),
-        pair(form.value, form.tax_percent), atDoor.root],
+        pair(form.value, form.tax_percent), gross.root, atDoor.root],
     ...presentation.nodes],
     read: () => {
       const fields = readForm(form, isAppeal ? 'appeal' : kind.control.value, currency);
@@ -66,7 +71,9 @@ export function askForItem(sale, firstKind, item) {
       if (!atDoor.root.hidden && atDoor.control.checked) {
         await editSale(id, { pay_at_door: true }, onRetry);
       }
-      const changes = changesOf({ ...fields, ...presented }, item);
+      const isGross = !isAppeal && !gross.root.hidden && gross.control.checked;
+      const changes = changesOf({ ...fields, ...presented, price_includes_tax: isGross || null },
+        item);
       // When the levels change, send their texts too, even if unchanged. Otherwise the server would
       // keep each text with its former amount.
       if (changes.levels && presented.level_texts) changes.level_texts = presented.level_texts;

@@ -5,11 +5,12 @@ import { bytesOf } from '../../format/text.js';
 import { ITEM_LEVELS, ITEM_NAME_BYTES, ITEM_UNITS, TICKET_SEATS } from '../../limits.js';
 import { texts } from '../../texts/staff_texts.js';
 
-/** The fields that present an item to guests. Files do not have them. */
-const PRESENTATION = /** @type {const} */ ([
+/** The fields that files do not have. */
+const ONLY_IN_FORM = /** @type {const} */ ([
   'description', 'image', 'level_texts', 'available_in_preview', 'available_after_close', 'admits',
+  'price_includes_tax',
 ]);
-/** @typedef {Exclude<keyof Api.ItemFields, typeof PRESENTATION[number]>} Column */
+/** @typedef {Exclude<keyof Api.ItemFields, typeof ONLY_IN_FORM[number]>} Column */
 
 /** @type {Record<Column, string>} */
 export const LABELS = {
@@ -79,7 +80,7 @@ export function changesOf(fields, item) {
   const written = (/** @type {unknown} */ value) => JSON.stringify(value ?? '');
   // One seat is the default. It is not sent, since an earlier release refuses the field.
   const isUsual = (fields.seats ?? 1) === 1 && (item?.seats ?? 1) === 1;
-  return Object.fromEntries([...ITEM_FIELDS, ...PRESENTATION].filter((name) => (
+  return Object.fromEntries([...ITEM_FIELDS, ...ONLY_IN_FORM].filter((name) => (
     fields[name] !== undefined && written(fields[name]) !== written(item?.[name])
     && !(name === 'seats' && isUsual)
   )).map((name) => [name, fields[name]]));

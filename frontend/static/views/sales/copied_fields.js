@@ -52,6 +52,7 @@ export const ITEM_DECISIONS = {
   goal: COPIED,
   value: COPIED,
   tax_percent: COPIED,
+  price_includes_tax: COPIED,
   description: COPIED,
   image: COPIED,
   level_texts: COPIED,

@@ -15,7 +15,10 @@ import { goToPayOrder } from '../items/held_order.js';
 import { isAppeal, isAvailable, unitsLeft } from '../items/item_progress.js';
 import { leaveThanks } from '../items/thanks.js';
 
-/** @typedef {{item: Api.Item, quantity: number, amount: number}} Line the amount is without tax */
+/**
+ * The amount includes tax only if the item's price does.
+ * @typedef {{item: Api.Item, quantity: number, amount: number}} Line
+ */
 /** @typedef {{paysNow: boolean, showsName: boolean, keepsCardUpTo: number}} Options */
 
 export class Order {
@@ -35,9 +38,9 @@ export class Order {
     this.#lines = lines;
     this.isOfTickets = isOfTickets;
     this.units = lines.reduce((sum, { quantity }) => sum + quantity, 0);
-    const { net, tax, total } = sumOfLines(
-      lines.map(({ item, amount }) => ({ amount, tax_percent: item.tax_percent })), sale.currency);
-    this.net = net;
+    const { priced, tax, total } = sumOfLines(
+      lines.map(({ item, amount }) => ({ ...item, amount })), sale.currency);
+    this.priced = priced;
     this.tax = tax;
     this.total = total;
     this.isFree = this.units > 0 && this.total === 0;
@@ -64,7 +67,7 @@ export class Order {
     if (this.isFree || this.mayPayAtDoor) return true;
     if (this.isUnapproved) return false;
     const { id, currency } = this.#sale;
-    return this.net <= (this.#identity.leftFor({ sale_id: id, currency }) ?? Infinity);
+    return this.priced <= (this.#identity.leftFor({ sale_id: id, currency }) ?? Infinity);
   }
 
   get needsApproval() {

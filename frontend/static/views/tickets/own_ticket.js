@@ -34,10 +34,12 @@ export async function readTicket(saleId, account) {
   const { lines = [], balance = 0 } = invoices.find(({ sale_id: id }) => id === saleId) ?? {};
   const ordered = lines.filter((line) => seats.some((seat) => seat.order_id === line.order_id));
   const reductions = lines.filter(({ reduces }) => ordered.some(({ id }) => id === reduces?.line));
+  const priced = [...ordered, ...reductions].map(({ amount_with_tax: gross, ...line }) => (
+    gross === undefined ? line : { ...line, amount: gross, price_includes_tax: true }));
   const valid = seats.filter(({ state }) => state !== 'returned')
     .sort((a, b) => Number(b.own) - Number(a.own));
   return {
     sale, qr, balance, seats: valid, hasReturns: valid.length < seats.length,
-    total: sumOfLines([...ordered, ...reductions], sale.currency).total,
+    total: sumOfLines(priced, sale.currency).total,
   };
 }
