@@ -226,7 +226,7 @@ scenario('one payment settles two bills, each once', async (room, { checkout }) 
   ]);
 });
 
-scenario('the rest of a cheque for two is a donation, which Undo removes', async (room, { checkout }) => {
+scenario('Undo takes back a cheque for two bills with its donation', async (room, { checkout }) => {
   await room.api('POST', 'items', { name: 'Roof' });
   const [ann, bob] = [await debtor(room, 'Ann', '71', 92), await debtor(room, 'Bob', '72', 50)];
   const desk = await atCheckout(room);
@@ -246,15 +246,11 @@ scenario('the rest of a cheque for two is a donation, which Undo removes', async
   await desk.shows(STATUS, checkout.donationAdded({ amount: '€8.00' }));
   assert.deepEqual((await billOf(room, bob)).payments, [50]);
 
-  await desk.page.route('**/lines/*', (route) => route.fulfill({ status: 409, json: { error: 'no' } }),
-    { times: 1 });
   await chooseOnLine(desk.page, 'Cheque', checkout.undo);
-  await desk.shows('dialog', checkout.roundUpGoes({ amount: '€8.00' }));
-  await desk.press('Undo', desk.dialog);
-  await desk.shows('dialog', 'may still be on the bill');
+  await desk.shows('dialog', checkout.undoPayment);
   await desk.confirm('Undo');
-  await desk.shows(STATUS, 'The entry of €100.00 (Cheque) for', 'is undone.',
-    checkout.roundUpRemoved({ amount: '€8.00' }));
+  await desk.shows(STATUS, 'The entry of €100.00 (Cheque) for', 'is undone.');
+  assert.deepEqual((await billOf(room, bob)).payments, [50, -50]);
   const { lines, payments } = await billOf(room, ann);
   assert.deepEqual([lines, payments], [['charge 92'], [100, -100]]);
   await desk.shows('.party-details', 'Entry cancelled');

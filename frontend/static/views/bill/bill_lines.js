@@ -6,9 +6,7 @@ import { keyed } from '../../parts/keyed_list.js';
 import { pathOf } from '../../parts/lot_image.js';
 import { Menu } from '../../parts/menu.js';
 import { texts } from '../../texts/staff_texts.js';
-import {
-  lineWords, moneyOf, paymentRows, priceWords, standingPayments,
-} from '../settlement/bill_tables.js';
+import { lineWords, moneyOf, paymentRows, priceWords } from '../settlement/bill_tables.js';
 import { handedOverWords } from '../settlement/delivery.js';
 
 /** @typedef {(HTMLElement | '')[]} Actions '' stands for one that does not apply */
@@ -60,12 +58,11 @@ export function chargeLines(invoice, { store }, actionsOf) {
 /**
  * @param {Paper} paper
  * @param {Model} model
- * @param {HTMLElement | ''} undo for the last payment that stands. It is for the desk's mistakes,
- *   so it is not offered for a payment made through a provider.
+ * @param {(entry: Api.Payment) => HTMLElement | ''} undoButton It is for the desk's mistakes, so it
+ *   is not offered for a payment made through a provider.
  */
-export function paymentLines(paper, model, undo) {
-  const payments = paper.payouts ?? paper.payments;
-  const last = standingPayments(paper).at(-1);
-  return paymentRows(paper, model).map((words, i) => row(`payment-${i}`, words,
-    payments[i] === last && payments[i].provider_id === undefined ? [undo] : []));
+export function paymentLines(paper, model, undoButton) {
+  const rows = paymentRows(paper, model);
+  return (paper.payouts ?? paper.payments).map((entry, i) => row(`payment-${i}`, rows[i],
+    entry.undo || entry.undone || entry.provider_id ? [] : [undoButton(entry)]));
 }

@@ -31,6 +31,7 @@ import { pay, refuseOutdated, settle } from './settling.js';
  * @property {Whole} paper
  * @property {string | null} tag
  * @property {boolean} [isExtended] a payment can have a day, a donation and other invoices
+ * @property {boolean} [hasActs] a payment can mark lots as collected
  */
 /**
  * @typedef {object} Listener
@@ -48,6 +49,7 @@ import { pay, refuseOutdated, settle } from './settling.js';
  * @property {(paper: Whole) => string[]} doubts reasons to ask before the balance is paid out
  * @property {() => boolean} mayPay
  * @property {(paper: Whole) => ('donation' | 'second')[]} usesOfExcess of money above the balance
+ * @property {(paper: Paper, way: Way) => string[]} [lotsToHandOver] once the bill is paid
  * @property {(paid: {paper: Whole, path: string}[], way: Way, onRetry: OnRetry) => Promise<void>}
  *   finish runs after paying
  * @property {(paper: Whole, way: Way) => string} [outlook] says what finish() will do
@@ -281,15 +283,17 @@ export class PartyPanel {
     this.#reads += 1;
     const read = this.#reads;
     /**
-     * @type {{answer: Record<'invoice' | 'statement', Whole> & {extended_payments?: boolean},
-     *   tag: string | null}}
+     * @type {{answer: Record<'invoice' | 'statement', Whole>
+     *   & {extended_payments?: boolean, has_acts?: boolean}, tag: string | null}}
      */
     const { answer, tag } = await readTagged(path);
     const paper = answer.invoice ?? answer.statement;
     // The form must not appear before the rows that say what the bill lacks.
     const work = paper.payouts ? [] : await readGuestWork(paper);
     if (read !== this.#reads) return false;
-    this.shown = { path, paper, tag, isExtended: answer.extended_payments };
+    this.shown = {
+      path, paper, tag, isExtended: answer.extended_payments, hasActs: answer.has_acts,
+    };
     this.work.show(paper, work);
     this.root.hidden = false;
     if (fillsForm) {
@@ -328,8 +332,10 @@ export class PartyPanel {
         element('b', {}, moneyOf(Math.abs(balance), currency))]);
     this.#notes.replaceChildren(...notes.map((note) => element('li', {}, note)));
     replaceKeepingFocus(this.#cardNotes, ...kind.cardNotes?.(paper) ?? []);
-    this.#lines.show(isBlank(paper) ? [] : [...kind.lines(paper, path), ...paymentLines(paper,
-      this.#model, this.paymentButton(texts.checkout.undo, 'undo', askToUndo))]);
+    const undoButton = (/** @type {Api.Payment} */ entry) => (!kind.mayPay() ? ''
+      : this.dialogButton(texts.checkout.undo, 'undo', () => askToUndo(paper, entry)));
+    this.#lines.show(isBlank(paper) ? []
+      : [...kind.lines(paper, path), ...paymentLines(paper, this.#model, undoButton)]);
     replaceKeepingFocus(this.#foot, ...kind.foot(paper, path));
     setText(this.#documents, documentNotes(paper).join('\n'));
     replaceKeepingFocus(this.more, element('small', {}, texts.checkout.thisBill),

@@ -1,8 +1,8 @@
 // Asks for the payments that do not settle a balance: refunds, deposits, advances and reversals.
 
-import { assertRequestError, RequestError } from '../../connection/requests.js';
+import { reworded } from '../../connection/requests.js';
 import { changePaper } from '../../connection/staff_requests.js';
-import { paperPath } from '../../connection/writes.js';
+import { salePath } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
 import { formatTime } from '../../format/locale.js';
 import { AMOUNT_DECIMALS } from '../../limits.js';
@@ -12,7 +12,7 @@ import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
-import { moneyOf, partyWords, standingPayments } from '../settlement/bill_tables.js';
+import { moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { caseWords } from './card_cases.js';
 import { DESK_METHODS, methodOfReturn } from './method_choice.js';
 import { ReducedLineFields } from './reduced_line.js';
@@ -22,6 +22,12 @@ import { ReducedLineFields } from './reduced_line.js';
  * @typedef {(payment: Payment, onRetry: OnRetry) => Promise<string>} Pay resolves with words
  * @typedef {(paper: Paper, pay: Pay) => Promise<string | null>} AskForPayment
  */
+
+/** These have other texts when they refuse an order. */
+const UNDO_REFUSALS = {
+  sold_out: texts.checkout.soldAgain, over_capacity: texts.checkout.soldAgain,
+  over_limit: texts.checkout.boughtAgain,
+};
 
 /** What a refund does to the price. */
 class ReductionFields {
@@ -136,52 +142,26 @@ export function askForAdvance(paper, pay) {
     (amount) => ({ amount, advance: true }));
 }
 
-/** @type {AskForPayment} */
-export function askToUndo(paper, pay) {
-  const [{ amount, method }] = standingPayments(paper).slice(-1);
-  const restoresCredit = paper.payouts === undefined && amount < 0 && -amount > paper.balance;
-  const keepsDiscount = amount < 0 && paper.lines.some(({ kind }) => kind === 'discount');
-  const roundUp = 'round_up_line' in paper
-    ? paper.lines.find(({ id }) => id === paper.round_up_line) : undefined;
-  const undone = texts.checkout.undone({
-    amount: moneyOf(Math.abs(amount), paper.currency), method: DESK_METHODS[method],
-    name: partyWords(paper),
-  });
-  let isRecorded = false;
+/**
+ * The server takes back the entry together with everything that the same request has entered.
+ * @param {Paper} paper
+ * @param {Api.Payment} entry
+ */
+export function askToUndo(paper, { id, amount, method }) {
+  const scope = amount > 0 ? texts.checkout.undoPayment : texts.checkout.undoRefund;
   return askAndSend({
     title: `${texts.checkout.undo}?`, action: texts.desk.undo,
-    content: [paymentWords(paper, { amount, method }), texts.checkout.undoHint,
-      ...(roundUp
-        ? [texts.checkout.roundUpGoes({ amount: moneyOf(roundUp.amount, paper.currency) })] : []),
-      ...(keepsDiscount ? [texts.checkout.discountStays] : [])],
-    // The money comes first, so that a failure leaves no credit that the desk might pay out. A
-    // second attempt repeats only the removal.
+    content: [paymentWords(paper, { amount, method }), ...paper.payouts ? [] : [scope],
+      texts.checkout.undoHint],
     send: async (_, onRetry) => {
-      if (!isRecorded) {
-        await pay({ amount: -amount, method, undo: true, credit: restoresCredit || undefined },
-          onRetry);
-      }
-      isRecorded = true;
-      return roundUp ? `${undone} ${await removeRoundUp(paper, roundUp, onRetry)}` : undone;
+      await changePaper('POST', `${salePath(paper.sale_id)}/payments/${id}/undo`, {}, onRetry)
+        .catch(reworded(UNDO_REFUSALS));
+      return texts.checkout.undone({
+        amount: moneyOf(Math.abs(amount), paper.currency), method: DESK_METHODS[method],
+        name: partyWords(paper),
+      });
     },
   });
-}
-
-/**
- * Removes the donation of a payment that was just undone. Resolves with words.
- * @param {Paper} paper
- * @param {Api.InvoiceLine} line
- * @param {OnRetry} onRetry
- */
-async function removeRoundUp(paper, line, onRetry) {
-  const path = paperPath(paper.sale_id, 'invoices', paper.account ?? paper.bidder);
-  const amount = moneyOf(line.amount, paper.currency);
-  await changePaper('DELETE', `${path}/lines/${line.id}`, null, onRetry).catch((error) => {
-    assertRequestError(error);
-    if (error.status === 404) return; // another desk has removed it
-    throw new RequestError(texts.checkout.roundUpStays({ amount, reason: error.message }), 409);
-  });
-  return texts.checkout.roundUpRemoved({ amount });
 }
 
 /**

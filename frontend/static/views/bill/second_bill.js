@@ -16,6 +16,7 @@ import { amountLess } from './unusual_amount.js';
 
 /** @typedef {import('./party_panel.js').State<Invoice>} State */
 /** @typedef {(text: string) => Promise<import('../../state/people.js').Person>} Find */
+/** @typedef {(paid: Paper[]) => string[] | undefined} HandOver gives a payment's `collected` */
 
 /**
  * Pays both bills. Resolves with words and the other bill's path, or with null if the user cancels.
@@ -24,8 +25,9 @@ import { amountLess } from './unusual_amount.js';
  *   in full
  * @param {Find} find
  * @param {boolean} takesGifts what exceeds both bills can be donated
+ * @param {HandOver} handOver
  */
-export async function askForSecondBill(state, given, find, takesGifts) {
+export async function askForSecondBill(state, given, find, takesGifts, handOver) {
   const [first, { method }] = [state.paper, given];
   const money = (/** @type {number} */ sum) => moneyOf(sum, first.currency);
   const above = amountLess(given.amount, first.balance);
@@ -72,7 +74,8 @@ export async function askForSecondBill(state, given, find, takesGifts) {
     ].filter(Boolean),
     send: async (_, onRetry) => {
       const { donation, own, restWords } = split();
-      const payment = { ...given, amount: own, donation: donation || undefined };
+      const collected = handOver(debt > 0 ? [first] : [first, paper]);
+      const payment = { ...given, amount: own, donation: donation || undefined, collected };
       const words = await payWithSecondBill(state, payment, { ...second, amount: share }, onRetry);
       return { path, words: `${words} ${restWords}`.trim() };
     },

@@ -3,6 +3,7 @@
 
 import { assertRequestError, orNull, readTagged, RequestError } from '../../connection/requests.js';
 import { changePaper, isOutdated } from '../../connection/staff_requests.js';
+import { MARKS_A_REQUEST } from '../../limits.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -20,10 +21,8 @@ import { amountLess, askAboutAmount } from './unusual_amount.js';
  * @param {import('./payment_dialogs.js').Payment} payment
  * @param {OnRetry} onRetry
  */
-export async function pay({ path, paper, tag, isExtended }, payment, onRetry) {
-  // Beside a node of release 0.5, an undo can only be recorded as the opposite amount.
-  const sent = isExtended ? payment : { ...payment, undo: undefined };
-  await changePaper('POST', `${path}/${paper.payouts ? 'payouts' : 'payments'}`, sent, onRetry,
+export async function pay({ path, paper, tag }, payment, onRetry) {
+  await changePaper('POST', `${path}/${paper.payouts ? 'payouts' : 'payments'}`, payment, onRetry,
     tag);
   return paymentWords(paper, payment);
 }
@@ -47,6 +46,14 @@ export async function settle(panel, state, entry, isJoint) {
     const words = await send(onRetry).catch((error) => explain(panel, state, error));
     return finish(panel, paths, entry, words, onRetry);
   });
+  // The hand-over is sent with the payment, so that an undo takes back both. finish() marks the
+  // lots that remain.
+  /** @type {import('./second_bill.js').HandOver} */
+  const handOver = (bills) => {
+    const lots = bills.flatMap((bill) => kind.lotsToHandOver?.(bill, entry) ?? []);
+    return state.hasActs && lots.length > 0 ? lots.slice(0, MARKS_A_REQUEST) : undefined;
+  };
+  const collected = handOver(amount >= paper.balance ? [paper] : []);
   if (method === '') {
     panel.change(async (onRetry) => {
       panel.listener.finished();
@@ -58,15 +65,17 @@ export async function settle(panel, state, entry, isJoint) {
     if (charge) record(charge.send);
   } else if (choice === 'part') {
     if (!await isMeant(paper, kind.doubts(paper), action)) return;
-    const payment = { amount: Math.sign(paper.balance) * amount, method, received_on: day };
+    const payment = {
+      amount: Math.sign(paper.balance) * amount, method, received_on: day, collected,
+    };
     record((onRetry) => pay(state, payment, onRetry));
   } else if (choice === 'donation') {
-    record((onRetry) => payWithDonation(state, { amount, method, received_on: day },
+    record((onRetry) => payWithDonation(state, { amount, method, received_on: day, collected },
       amountLess(amount, paper.balance), onRetry));
   } else {
     const other = await panel.act(() => askForSecondBill(state,
       { amount, method, received_on: day }, panel.listener.find,
-      kind.usesOfExcess(paper).includes('donation')));
+      kind.usesOfExcess(paper).includes('donation'), handOver));
     if (other !== null) record(async () => other.words, [path, other.path]);
   }
 }

@@ -32,7 +32,7 @@ export class BuyersPage extends PartyPage {
   constructor(model) {
     const collects = check('collects', texts.checkout.handOver, true);
     const prints = check('prints', texts.checkout.printInvoice, true);
-    /** @type {(invoice: Invoice, way: import('../bill/party_panel.js').Way) => boolean} */
+    /** @type {(invoice: Paper, way: import('../bill/party_panel.js').Way) => boolean} */
     const handsOver = (invoice, way) => collects.control.checked && isAtDesk(invoice, way);
     super(model, {
       page: 'checkout', list: 'invoices', title: texts.checkout.buyers, party: texts.checkout.buyer,
@@ -52,6 +52,7 @@ export class BuyersPage extends PartyPage {
         if (!handsOver(invoice, way)) return texts.checkout.wontCollect;
         return invoice.balance > 0 ? texts.checkout.willCollect : texts.checkout.finishCollects;
       },
+      lotsToHandOver: (invoice, way) => (handsOver(invoice, way) ? waitingLots(invoice) : []),
       finish: async (paid, way, onRetry) => {
         const pages = [];
         for (const { paper: invoice, path } of paid) {
@@ -179,7 +180,7 @@ function pagesOf(invoice, model) {
   }, paymentsTable(invoice, model))];
 }
 
-/** @param {Invoice} invoice */
+/** @param {Paper} invoice */
 function waitingLots({ lines }) {
   return lines.filter((line) => line.kind === 'hammer' && line.collected_at === undefined)
     .flatMap((line) => line.auction_id ?? []);
@@ -188,7 +189,7 @@ function waitingLots({ lines }) {
 /**
  * Whether a payment shows that the buyer is at the desk, and takes her lots with her. Without a
  * method, the desk has pressed Finish in order to hand them over.
- * @param {Invoice} invoice
+ * @param {Paper} invoice
  * @param {import('../bill/party_panel.js').Way} way
  */
 function isAtDesk({ delivery }, { method, received_on: day }) {

@@ -54,6 +54,7 @@ const ACTIONS = [
   [/^DELETE \/api\/sales\/(\d+)\/items\/\d+\/orders\/\d+$/, texts.operators.didVoidOrder],
   [/^POST \/api\/sales\/(\d+)\/invoices\/(?:.*\/)?issue$/, texts.operators.didIssue],
   [/^POST \/api\/sales\/(\d+)\/.*\/(?:payments|payouts)$/, texts.operators.didRecordPayment],
+  [/^POST \/api\/sales\/(\d+)\/payments\/\d+\/undo$/, texts.operators.didUndoPayment],
   [/^POST \/api\/sales\/(\d+)\/.*\/checkout$/, texts.operators.didOpenCardPage],
   [/^POST \/api\/sales\/(\d+)\/.*\/checkout\/check$/, texts.operators.didCheckCard],
   [/^POST \/api\/sales\/(\d+)\/.*\/refunds$/, texts.operators.didRefundCard],

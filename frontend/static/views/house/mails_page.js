@@ -31,7 +31,8 @@ const KINDS = new Map([
   ['offered', texts.mails.offered], ['unpaid', texts.mails.unpaid],
   ['prolonged', texts.mails.prolonged], ['invoice_issued', texts.mails.invoice],
   ['order_paid', texts.mails.purchase], ['purchase_placed', texts.mails.purchase],
-  ['tickets_refunded', texts.mails.refund], ['ticket_announcement', texts.mails.announcement],
+  ['tickets_refunded', texts.mails.refund], ['refund_corrected', texts.mails.refundCorrected],
+  ['ticket_announcement', texts.mails.announcement],
   ['guest_announcement', texts.mails.announcement],
 ]);
 

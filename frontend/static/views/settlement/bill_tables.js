@@ -56,12 +56,17 @@ export function lineWords({ kind = 'hammer', lot_number: number = '', name, text
 }
 
 /**
- * The unit price, to be appended to the description of an order of several units.
+ * To be appended to a line's description: the unit price of an order of several units, and the sum
+ * that a price with tax has given, since the line's own amount is net.
  * @param {Api.InvoiceLine} line
  * @param {string} currency
  */
-export function priceWords({ quantity = 1, unit_price: price = 0 }, currency) {
-  return quantity > 1 ? ` ${texts.invoice.each({ price: moneyOf(price, currency) })}` : '';
+export function priceWords(line, currency) {
+  const { quantity = 1, unit_price: price = 0, amount_with_tax: gross } = line;
+  return [
+    quantity > 1 && texts.invoice.each({ price: moneyOf(price, currency) }),
+    gross && `(${texts.invoice.gross({ amount: moneyOf(gross, currency) })})`,
+  ].filter(Boolean).map((words) => ` ${words}`).join('');
 }
 
 /** @param {Pick<Api.DocumentName, 'kind' | 'number'>} document */
@@ -179,14 +184,6 @@ function consignorTable(sums, currency, lots, commissionWords, more) {
         [texts.invoice.taxOn({ rate: formatPercent(percent), net: money(net) }), money(-tax)])),
       [texts.invoice.total, money(sums.total)],
     ]);
-}
-
-/**
- * The payments or payouts that are neither undone nor an undo.
- * @param {Paper} paper
- */
-export function standingPayments(paper) {
-  return (paper.payouts ?? paper.payments).filter(({ undo, undone }) => !undo && !undone);
 }
 
 /**
