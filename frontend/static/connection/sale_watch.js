@@ -17,7 +17,7 @@ export class SaleWatch extends Loader {
 
   /**
    * @param {() => void} onChange
-   * @param {number} pauseMs
+   * @param {number | ((data: Partial<Api.OneSale> | null) => number)} pauseMs
    */
   constructor(onChange, pauseMs) {
     super(answerAt((id) => pathFor(`api/sales/${encodeURIComponent(id)}`),

@@ -86,10 +86,6 @@ declare module '*/receipts.js' {
   function receipts(): KeptBid[];
 }
 
-declare module '*/raised.js' {
-  function raisedBy(lots: Lot[]): { currency: string | null; amount: number }[];
-}
-
 declare module '*/rules.js' {
   function incrementAt(price: number, increments?: Api.Increments | null): number;
   function pauseAllLots(isOn: boolean): void;

@@ -9,7 +9,7 @@ import { GalaRoom } from '../houses/gala_room.mjs';
 
 const FAILED = /^Some data on this page could not be loaded\. The server cannot be reached\./;
 const OUTDATED = /^This page was last updated at \d.+\. The server cannot be reached\./;
-const ITEMS = /\/items(\?|$)/;
+const SALE = /\/api\/sales\/\d+(\?|$)/;
 
 const { scenario, browser } = scenarios();
 
@@ -31,19 +31,19 @@ test('a view with failing requests', async (t) => {
   const total = desk.part('.figure').first();
   const bar = desk.part('#stale');
 
-  await t.test('the overview shows no total while a part of it cannot be read', async () => {
-    await page.route(ITEMS, abort);
+  await t.test('the overview shows no total while it cannot be read', async () => {
+    await page.route(SALE, abort);
     await desk.go(overview);
     await expectText(total, /^Raised so far\s+–\s*$/);
     await expectText(bar, FAILED);
     await desk.inspect('data that cannot be loaded');
-    await page.unroute(ITEMS);
+    await page.unroute(SALE);
     await expectText(total, /^Raised so far\s+€270/);
     await expectCount(bar, 0);
   });
 
   await t.test('data that cannot be read again stays, and is marked with its time', async () => {
-    await page.route(ITEMS, abort);
+    await page.route(SALE, abort);
     await expectText(bar, OUTDATED);
     assert.match(await total.innerText(), /€270/);
     await desk.inspect('outdated data');
@@ -54,11 +54,11 @@ test('a view with failing requests', async (t) => {
     await expectCount(bar, 0);
   });
 
-  await t.test('the projector shows no total that lacks the gifts', async () => {
+  await t.test('the projector shows no total while it cannot be read', async () => {
     await desk.go(`#/screen?sale=${room.sale.id}`);
     await desk.shows('.screen-lots', 'Quilt', '€20');
     assert.equal(await desk.part('.screen-raised').count(), 0);
-    await page.unroute(ITEMS);
+    await page.unroute(SALE);
     await desk.shows('.screen-raised', '€270');
   });
 

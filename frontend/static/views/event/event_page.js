@@ -2,13 +2,12 @@
 
 import { SaleWatch } from '../../connection/sale_watch.js';
 import { formatRelative } from '../../format/locale.js';
-import { EVENT_LOTS_SHOWN, EVENT_POLL_MS, REORDER_MS } from '../../limits.js';
+import { EVENT_LOTS_SHOWN, EVENT_POLL_MS, ITEMS_POLL_MS, REORDER_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
 import { ShareLink } from '../../parts/share_link.js';
 import { TicketLink } from '../../parts/ticket_link.js';
 import { byCatalogue } from '../../state/list_order.js';
-import { raisedBy } from '../../state/raised.js';
 import { texts } from '../../texts/texts.js';
 import { CardList } from '../auction/card_list.js';
 import { EventIntro, SponsorList } from './event_parts.js';
@@ -37,7 +36,9 @@ export class EventPage {
    */
   constructor(model, drawEverything) {
     this.#model = model;
-    this.#whole = new SaleWatch(drawEverything, EVENT_POLL_MS);
+    // Only a sale with a goal shows what it has raised, which changes with each bid and gift.
+    this.#whole = new SaleWatch(drawEverything,
+      (data) => (data?.sale?.goal ? ITEMS_POLL_MS : EVENT_POLL_MS));
     this.#ticket = new TicketLink(model.identity);
     this.#intro = new EventIntro(model.house, 'h2', this.#ticket.root);
     this.#cards = new CardList(model, 'tiles');
@@ -56,14 +57,10 @@ export class EventPage {
     return current === null ? texts.shell.event : saleNameOf(current);
   }
 
-  /**
-   * The progress towards the sale's goal depends on the bids of all lots.
-   * @returns {import('../../connection/screen_focus.js').Screen}
-   */
+  /** @returns {import('../../connection/screen_focus.js').Screen} */
   get screen() {
     if (this.root.hidden) return null;
-    const ids = this.#shown.map(({ id }) => id);
-    return { ids, dependsOnAll: Boolean(this.#model.sales.current?.goal) };
+    return { ids: this.#shown.map(({ id }) => id), dependsOnAll: false };
   }
 
   /** @param {{path: string[]}} address */
@@ -111,8 +108,7 @@ export class EventPage {
   }
 
   /**
-   * Chooses the lots to show and adds up the total. In a large sale that is too slow to do in every
-   * frame.
+   * Chooses the lots to show. In a large sale that is too slow to do in every frame.
    * @param {Api.Sale} listed
    */
   #count(listed) {
@@ -120,9 +116,7 @@ export class EventPage {
     const lots = [...this.#model.store.auctions.values()]
       .filter((lot) => lot.sale_id === listed.id && !lot.cancelled);
     this.#shown = lots.sort(byCatalogue).slice(0, EVENT_LOTS_SHOWN);
-    // The store may lack some sold lots, which the sale's own total includes.
-    const ofLots = Math.max(raisedBy(lots)[0]?.amount ?? 0, sale.total);
-    this.#intro.draw({ ...sale, state: listed.state }, ofLots + (sale.items_total ?? 0));
+    this.#intro.draw({ ...sale, state: listed.state });
     this.#countedAt = performance.now();
     this.#isOutdated = false;
   }

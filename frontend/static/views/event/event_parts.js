@@ -43,15 +43,12 @@ export class EventIntro {
         this.#progress, ...ownLinks, this.#offerNote, this.#actions), this.#words);
   }
 
-  /**
-   * @param {Api.Sale} sale without a description while that is being read
-   * @param {number} total of its lots and items
-   */
-  draw(sale, total) {
+  /** @param {Api.Sale} sale without a description while that is being read */
+  draw(sale) {
     this.#cover.draw(sale.cover);
     setText(this.#name, saleNameOf(sale));
     setText(this.#facts, whenAndWhere(sale, this.#house));
-    this.#drawProgress(sale, total);
+    this.#drawProgress(sale);
     const isOver = sale.state === 'CLOSED';
     this.#tickets.hidden = !sale.sells_tickets;
     this.#give.hidden = isOver ? !sale.takes_gifts_after_close : !sale.appeal_count;
@@ -67,14 +64,12 @@ export class EventIntro {
     this.#more.hidden = this.#story.root.childElementCount < 2;
   }
 
-  /**
-   * @param {Api.Sale} sale
-   * @param {number} total
-   */
-  #drawProgress(sale, total) {
-    const { goal, currency } = sale;
-    this.#progress.hidden = !goal;
-    if (!goal) return;
+  /** @param {Api.Sale} sale */
+  #drawProgress(sale) {
+    const { goal, currency, raised } = sale;
+    this.#progress.hidden = !goal || !raised;
+    if (!goal || !raised) return;
+    const { total } = raised;
     const amount = formatMoneyBriefly(goal, currency);
     setText(this.#sum, formatMoneyBriefly(total, currency));
     setText(this.#ofGoal, isForCharity(sale, this.#house)

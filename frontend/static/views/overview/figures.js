@@ -1,14 +1,13 @@
 // The three figures of the overview: the total, the guests, and the lots with bids.
 
-import { ItemWatch } from '../../connection/items.js';
+import { SaleWatch } from '../../connection/sale_watch.js';
 import { formatMoneyBriefly, formatWhole } from '../../format/locale.js';
+import { POLL_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
-import { hasBids, isOpen } from '../../state/auction.js';
-import { raisedBy } from '../../state/raised.js';
+import { hasBids } from '../../state/auction.js';
 import { isForCharity } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 import { saleHash } from '../frame/page_sale.js';
-import { isAppeal } from '../items/item_progress.js';
 
 /** Stands for a figure whose data has not been read. */
 const UNKNOWN = '–';
@@ -51,7 +50,7 @@ class Figure {
 
 export class Figures {
   #model;
-  #items;
+  #whole;
   #shares = [element('span'), element('span'), element('span')];
   #bar = element('div', { className: 'figure-bar' }, ...this.#shares);
   #total = new Figure(this.#bar);
@@ -67,7 +66,7 @@ export class Figures {
    */
   constructor(model, requestDraw) {
     this.#model = model;
-    this.#items = new ItemWatch(requestDraw);
+    this.#whole = new SaleWatch(requestDraw, POLL_MS);
   }
 
   /**
@@ -78,11 +77,9 @@ export class Figures {
   draw(sale, lots, guests) {
     // Tickets can be sold before the sale opens.
     this.root.hidden = sale.state === 'PREVIEW' && !sale.items_total && !guests?.expected;
-    this.#items.follow(sale.item_count && !this.root.hidden ? sale.id : null);
+    this.#whole.follow(this.root.hidden ? null : sale.id);
     if (this.root.hidden) return;
-    const hasGifts = sale.item_count || this.#model.house.profile.gift_receipt_text;
-    if (hasGifts) this.#drawRaised(sale, lots);
-    else this.#drawSold(sale, lots);
+    this.#drawRaised(sale, this.#whole.data?.sale?.raised);
     this.#drawGuests(sale, guests);
     this.#drawLots(sale, lots);
   }
@@ -94,17 +91,12 @@ export class Figures {
   }
 
   /**
-   * The same sum as on the projector.
    * @param {Api.Sale} sale
-   * @param {Lot[]} lots
+   * @param {Api.Sale['raised']} raised undefined until it is read
    */
-  #drawRaised(sale, lots) {
+  #drawRaised(sale, raised) {
     const { currency, item_count: all = 0, appeal_count: appeals = 0 } = sale;
-    const sumOf = (/** @type {boolean} */ ofAppeals) => this.#items.all
-      .filter((item) => isAppeal(item) === ofAppeals).reduce((sum, { total }) => sum + total, 0);
-    const isKnown = this.#hasAllLots(sale.id) && (all === 0 || this.#items.data !== null);
-    const parts = isKnown ? [amountOf(lots), sumOf(true), sumOf(false)] : [0, 0, 0];
-    const total = parts.reduce((sum, part) => sum + part);
+    const parts = raised ? [raised.lots, raised.gifts, raised.tickets] : [0, 0, 0];
     const ofPrices = sale.ticket_count === all - appeals ? texts.overview.ofTickets
       : texts.overview.ofPrices;
     const words = [texts.overview.ofLots, texts.overview.ofGifts, ofPrices]
@@ -115,20 +107,8 @@ export class Figures {
       ? [texts.overview.raised, texts.overview.raisedSoFar]
       : [texts.overview.sold, texts.overview.soldSoFar];
     this.#total.draw(sale.state === 'CLOSED' ? atEnd : soFar,
-      isKnown ? formatMoneyBriefly(total, currency) : UNKNOWN, words.join(' · '));
-  }
-
-  /**
-   * @param {Api.Sale} sale
-   * @param {Lot[]} lots
-   */
-  #drawSold(sale, lots) {
-    const { state, total, currency } = sale;
-    const bid = amountOf(lots.filter(isOpen));
-    this.#drawBar([total], sale);
-    this.#total.draw(state === 'CLOSED' ? texts.overview.sold : texts.overview.soldSoFar,
-      formatMoneyBriefly(total, currency),
-      bid === 0 ? '' : texts.overview.stillOpen({ amount: formatMoneyBriefly(bid, currency) }));
+      raised ? formatMoneyBriefly(raised.total, currency) : UNKNOWN,
+      raised?.total === raised?.lots ? '' : words.join(' · '));
   }
 
   /**
@@ -189,9 +169,4 @@ export class Figures {
     this.#lots.draw(texts.overview.lotsWithBids, formatWhole(length), link ? `${all} ·` : all,
       link);
   }
-}
-
-/** @param {Lot[]} lots of one sale, which has one currency */
-function amountOf(lots) {
-  return raisedBy(lots).at(0)?.amount ?? 0;
 }

@@ -39,9 +39,6 @@ export class AppealBoard {
     }, POLL_MS);
   }
 
-  /** The sum of all items, or null until they are read. */
-  get total() { return this.#items.data?.items.reduce((sum, { total }) => sum + total, 0) ?? null; }
-
   /** @param {string | null} saleId */
   follow(saleId) {
     this.#items.follow(saleId);

@@ -123,12 +123,11 @@ export class ScreenPage {
     this.#empty.hidden = this.#listed.length > 0;
     this.#list.hidden = !this.#empty.hidden;
     this.#appeal.follow(sale?.id ?? null);
-    const { total } = this.#appeal;
-    const ofItems = total > 0 ? [{ currency: sale.currency, price: total }] : [];
-    const raised = raisedBy(lots, ofItems).map(({ currency, amount }) => (
-      formatMoneyBriefly(amount, currency)));
-    this.#raised.hidden = raised.length === 0 || (sale?.item_count > 0 && total === null);
-    const amount = raised.slice(0, 2).join(' + ');
+    const raised = sale === null ? raisedBy(lots)
+      : [{ currency: sale.currency, amount: this.#whole.sale?.raised?.total }];
+    this.#raised.hidden = !raised[0]?.amount;
+    const amount = raised.slice(0, 2)
+      .map((sum) => formatMoneyBriefly(sum.amount ?? 0, sum.currency)).join(' + ');
     setText(this.#raised, isForCharity(sale, house) ? texts.room.raised({ amount })
       : texts.room.sold({ amount }));
     this.tick();

@@ -125,8 +125,7 @@ export class AnnouncementForm {
     const sale = this.#sale;
     if (sale === null) return;
     const entries = this.#entriesIn(sale);
-    this.#intro.draw({ ...sale, ...entries, has_description: entries.description !== '' },
-      sale.total + (sale.items_total ?? 0));
+    this.#intro.draw({ ...sale, ...entries, has_description: entries.description !== '' });
     this.#sponsorList.draw(entries.sponsors ?? []);
   }
 
