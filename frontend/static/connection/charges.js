@@ -4,7 +4,10 @@ import { CHARGE_POLL_MS, CHARGE_WAIT_MS, CHARGES_AT_ONCE } from '../limits.js';
 import { orNull, read } from './requests.js';
 import { salePath, write } from './writes.js';
 
-/** @typedef {{account: number, amount: number}} Wanted */
+/**
+ * With `balance`, which the user has seen, the amount is only a part of it.
+ * @typedef {{account: number, amount: number, balance?: number}} Wanted
+ */
 
 /** @param {string} saleId */
 export function chargesPath(saleId) {

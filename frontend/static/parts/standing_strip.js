@@ -20,13 +20,14 @@ export class StandingStrip {
     this.root = element('p', { className: 'standing data' });
   }
 
-  // most: the user's highest offer, or null if it is unknown.
-  draw(auction, most = null, fees = {}) {
+  // most: the user's highest offer, or null if it is unknown. hasConsent: the house may charge her
+  // saved card, so only her bill can say how she pays.
+  draw(auction, most = null, fees = {}, hasConsent = false) {
     const standing = this.#standings.of(auction);
     this.root.hidden = standing === null || isAfterHammer(auction);
     if (standing === null) return;
     setData(this.root, 'standing', standing);
-    setText(this.root, sentenceFor(standing, auction, most, fees));
+    setText(this.root, sentenceFor(standing, auction, most, fees, hasConsent));
   }
 }
 
@@ -35,7 +36,7 @@ export function withReserve(sentence, { rules }) {
   return rules?.reserve_met === false ? `${sentence} ${texts.lot.belowReserve}` : sentence;
 }
 
-function sentenceFor(standing, auction, most, fees) {
+function sentenceFor(standing, auction, most, fees, hasConsent) {
   const { rules, current_bid: price, highest_bidder: leader, currency } = auction;
   if (!isOpen(auction) && !isSold(auction)) {
     const isBelow = rules?.reserve_met === false && !auction.cancelled && !auction.isVoided;
@@ -56,7 +57,8 @@ function sentenceFor(standing, auction, most, fees) {
       ? texts.lot.waitingWords : texts.lot.waitingMostWords({ amount: money(most) });
     case 'won': {
       const cost = costWords(amountDue(auction, rules?.price ?? price), fees, currency);
-      return cost === null ? texts.lot.wonWords({ price: paid }) : texts.invoice.won({ cost });
+      return cost === null && !hasConsent ? texts.lot.wonWords({ price: paid })
+        : texts.invoice.won({ cost: cost ?? paid });
     }
     default: return texts.lot.lostWords({ price: paid, winner: other });
   }

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { chooseMethod, STATUS } from '../harness/checkout_page.mjs';
-import { expectCount, expectValue } from '../harness/expect.mjs';
+import { eventually, expectCount, expectValue } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { openCardRoom } from '../houses/card_room.mjs';
 
@@ -94,6 +94,44 @@ test('the desk', async (t) => {
     });
   }
   assert.deepEqual(room.problems, []);
+});
+
+test('a card is charged only a part of its bill', async (t) => {
+  const room = await openCardRoom(t, browser());
+  await room.api('POST', 'items', { name: 'Roof' });
+  const give = (guest, amount) => guest.request('POST', `${room.path}/items/1/orders`, { amount });
+  const debtor = async (name, consent, amount) => {
+    const guest = await room.operator.invite(name, null);
+    await room.saveCard(guest, consent);
+    await give(guest, amount);
+    return guest;
+  };
+  const [ann, bob] = [await debtor('Ann', 100, 395), await debtor('Bob', 200, 395)];
+  const cai = await debtor('Cai', 500, 40);
+  for (const amount of [40, -40]) {
+    await room.api('POST', `invoices/${cai.number}/payments`, { amount, method: 'cash' });
+  }
+  await give(cai, 70);
+  const otto = await room.visit('Otto', 'operator',
+    `${room.at('checkout')}?party=%23${ann.number}`);
+
+  await t.test('if the desk asks for the agreed part at the checkout', async () => {
+    await otto.press('Charge the agreed €100.00');
+    await otto.shows('dialog', '€295.00 stays open');
+    await otto.confirm('Charge €100.00 to Visa •••• 4242');
+    await otto.shows('.bill-balance', '€295.00');
+  });
+
+  await t.test('if a refund has reopened the rest, or the operator asks for all agreed parts', async () => {
+    await otto.go(room.at('charges'));
+    await otto.shows('.charges', '1 card: €70.00', 'Cai', 'Another €40.00 is open because of');
+    await otto.part('[name="agreed"]').check();
+    await otto.inspect('agreed-parts');
+    await otto.press('Charge €270.00 to 2 cards');
+    await otto.confirm('Charge €270.00 to 2 cards');
+    await eventually(async () => assert.deepEqual(
+      [(await room.invoiceOf(bob)).balance, (await room.invoiceOf(cai)).balance], [195, 40]));
+  });
 });
 
 test('a guest', async (t) => {

@@ -198,7 +198,8 @@ class Parts {
     this.#watch.draw(auction);
     this.#gallery.draw(auction);
     const fees = feesOf(auction, this.#model.sales);
-    this.#standing.draw(auction, this.#highestOffer(auction), fees);
+    this.#standing.draw(auction, this.#highestOffer(auction), fees,
+      this.#model.identity.consentIn(auction.sale_id) !== undefined);
     this.#price.draw(auction);
     this.#time.draw(auction);
     this.#bidForm.draw(auction);

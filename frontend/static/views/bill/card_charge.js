@@ -7,10 +7,11 @@ import { cardWords } from '../../parts/card_words.js';
 import { element } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
-import { moneyOf } from '../settlement/bill_tables.js';
+import { moneyOf, partyWords } from '../settlement/bill_tables.js';
+import { amountLess } from './unusual_amount.js';
 
 /**
- * @typedef {object} Charge of the whole balance to a saved card
+ * @typedef {object} Charge of the balance, or of its agreed part, to a saved card
  * @property {string} action the words of the button
  * @property {(onRetry: OnRetry) => Promise<string>} send resolves with words once it has succeeded
  */
@@ -99,25 +100,50 @@ export function savedCardNotes(panel, invoice, isOperator) {
     ? note(resultWords(last)) : '';
   const obstacle = chargeBy === 'operator' && !isOperator ? texts.charging.needsOperator
     : invoice.charge_obstacle && reasonWords(invoice.charge_obstacle);
-  if (obstacle) return [note(`${cardWords(card)}: ${obstacle}`), ...consents];
+  if (obstacle) {
+    return [note(`${cardWords(card)}: ${obstacle}`), agreedPartButton(panel, invoice, isOperator),
+      ...consents];
+  }
   return failure === '' ? consents : [failure, ...consents];
 }
 
 /**
- * Returns null unless this user can charge the balance to a saved card now.
+ * For a bill that exceeds the guest's consent.
+ * @param {import('./party_panel.js').PartyPanel<Invoice>} panel
  * @param {Invoice} invoice
  * @param {boolean} isOperator
+ */
+function agreedPartButton(panel, invoice, isOperator) {
+  const { agreed_part: part, balance, currency } = invoice;
+  const charge = part && savedCardCharge(invoice, isOperator, part);
+  if (!charge) return '';
+  const rest = moneyOf(amountLess(balance, part.amount), currency);
+  return panel.dialogButton(texts.charging.chargeAgreed({ amount: moneyOf(part.amount, currency) }),
+    'charge-agreed', () => askAndSend({
+      title: `${charge.action}?`, action: charge.action, danger: true,
+      content: [partyWords(invoice), texts.checkout.staysOpen({ amount: rest })],
+      send: (_, onRetry) => charge.send(onRetry),
+    }));
+}
+
+/**
+ * Returns null unless this user can charge a saved card now.
+ * @param {Invoice} invoice
+ * @param {boolean} isOperator
+ * @param {Invoice['agreed_part']} [part] is charged instead of the whole balance
  * @returns {Charge | null}
  */
-export function savedCardCharge(invoice, isOperator) {
-  const { sale_id: saleId, saved_card: card, charge_by: chargeBy, account, balance } = invoice;
+export function savedCardCharge(invoice, isOperator, part) {
+  const { sale_id: saleId, saved_card: card, account, balance } = invoice;
+  const chargeBy = (part ?? invoice).charge_by;
   const mayCharge = chargeBy === 'desk' || (chargeBy === 'operator' && isOperator);
   if (!mayCharge || card === undefined || account === null) return null;
-  const [amount, name] = [moneyOf(balance, invoice.currency), cardWords(card)];
+  const wanted = part ? { account, amount: part.amount, balance } : { account, amount: balance };
+  const [amount, name] = [moneyOf(wanted.amount, invoice.currency), cardWords(card)];
   return {
     action: texts.charging.charge({ amount, card: name }),
     send: async (onRetry) => {
-      const charge = await chargeCard(saleId, { account, amount: balance }, onRetry)
+      const charge = await chargeCard(saleId, wanted, onRetry)
         .catch((/** @type {unknown} */ error) => { throw inWords(error); });
       if (charge?.status === 'succeeded') return texts.charging.charged({ amount, card: name });
       const trouble = charge?.status === 'pending' ? texts.charging.wait

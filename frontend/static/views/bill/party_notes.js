@@ -60,6 +60,7 @@ export function payoutDoubts({ lots, open_lots: open }) {
     listWords(texts.checkout.openLots, open.map(lineWords)),
     listWords(texts.checkout.unpaidLots, lots.filter(({ unpaid }) => unpaid).map(lineWords)),
     listWords(texts.paying.disputedLots, lots.filter(({ disputed }) => disputed).map(lineWords)),
+    listWords(texts.checkout.refundedLots, lots.filter(({ refunded }) => refunded).map(lineWords)),
   ].filter(Boolean);
 }
 

@@ -3,8 +3,8 @@
 import { chargeCards, chargesPath } from '../../connection/charges.js';
 import { answerAt, Loader } from '../../connection/loader.js';
 import { CHARGE_POLL_MS, CHARGES_SHOWN, INVOICES_POLL_MS } from '../../limits.js';
-import { button } from '../../parts/button.js';
 import { cardWords } from '../../parts/card_words.js';
+import { button, check } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { dataText, Table } from '../../parts/table.js';
@@ -13,6 +13,7 @@ import { askToGiveUpCharges, inWords, reasonWords, resultWords } from '../bill/c
 import { OpenWorkList } from '../frame/open_work.js';
 import { PageSale, partyHash } from '../frame/page_sale.js';
 import { moneyOf, partyWords } from '../settlement/bill_tables.js';
+import { sumOf } from './report_result.js';
 
 /** @type {Api.Work['kind'][]} */
 const CHANGES_BILLS = [
@@ -46,6 +47,7 @@ export class ChargesPage {
     element('p', { textContent: texts.charging.failing }));
   #sum = element('p', { className: 'bill-balance', role: 'status' });
   #notes = element('ul', { className: 'party-notes data' });
+  #agreed = check('agreed', texts.charging.chargeAgreedParts);
   #charge = button('', () => this.#askToCharge(), 'button button-primary');
   #due = new Table(texts.charging.preview,
     [BUYER, { name: texts.charging.card }, { name: texts.charging.remark }, AMOUNT]);
@@ -62,18 +64,20 @@ export class ChargesPage {
     this.#model = model;
     this.#sale = new PageSale(model, () => this.#forget());
     this.#work = new OpenWorkList(model);
+    this.#agreed.control.addEventListener('change', () => this.#drawPreview());
     this.root = element('div', { className: 'view sheet checkout charges' },
       this.#failure,
       element('section', { className: 'panel' },
         element('h3', { textContent: texts.charging.preview }), this.#sum, this.#notes,
-        this.#work.root, element('div', { className: 'bill-actions' }, this.#charge),
-        this.#due.root),
+        this.#work.root, this.#agreed.root,
+        element('div', { className: 'bill-actions' }, this.#charge), this.#due.root),
       this.#resultPanel);
   }
 
   /** @param {{saleId: string | null}} address */
   open(address) {
     this.#sale.open(address);
+    this.#agreed.control.checked = false;
     for (const loader of [this.#preview, this.#charges, this.#cards]) loader.start(this.#sale.id);
   }
 
@@ -101,11 +105,36 @@ export class ChargesPage {
     return element('a', { className: 'data', href, name: row.bidder }, partyWords(row));
   }
 
+  /**
+   * The amount that is charged to this card; 0 if it is not charged.
+   * @param {Api.DueCharge} row
+   */
+  #amountOf(row) {
+    if (row.obstacle === null) return row.amount;
+    const takesPart = row.obstacle === 'refunded'
+      || (hasAgreedPart(row) && this.#agreed.control.checked);
+    return takesPart ? row.part ?? 0 : 0;
+  }
+
+  /**
+   * A bill that exceeds the guest's consent is sent too, so that the guest receives a link to pay.
+   * @returns {import('../../connection/charges.js').Wanted[]}
+   */
+  get #wanted() {
+    return (this.#preview.data?.due ?? []).flatMap((row) => {
+      const amount = this.#amountOf(row);
+      const whole = { account: row.account ?? 0, amount: row.amount };
+      if (amount > 0 && amount < row.amount) return { ...whole, amount, balance: row.amount };
+      return amount > 0 || row.obstacle === 'above_consent' ? whole : [];
+    });
+  }
+
   /** What the operator should know before she confirms. */
   #warnings() {
     const { sale } = this.#sale;
     const { due = [], without_card: without = 0, restore } = this.#preview.data ?? {};
-    const above = due.filter(({ obstacle }) => obstacle === 'above_consent').length;
+    const above = due
+      .filter((row) => row.obstacle === 'above_consent' && this.#amountOf(row) === 0).length;
     return [
       restore?.searching ? texts.charging.searching : '',
       restore?.confirmed === false ? texts.charging.afterRestore : '',
@@ -121,19 +150,22 @@ export class ChargesPage {
     const preview = this.#preview.data;
     const { isOperator } = this.#model.identity;
     const warnings = [...this.#warnings(), ...isOperator ? [] : [texts.charging.onlyOperators]];
-    const { due = [], total = 0, currency = '', restore } = preview ?? {};
+    const { due = [], currency = '', restore } = preview ?? {};
     const waiting = due.filter(({ obstacle }) => obstacle !== 'charge_pending');
-    const [count, amount] = [due.filter(isReady).length, moneyOf(total, currency)];
+    const amounts = due.map((row) => this.#amountOf(row)).filter((one) => one > 0);
+    const [count, amount] = [amounts.length, moneyOf(sumOf(amounts), currency)];
     setText(this.#sum, preview === null ? '' : texts.charging.ready({ count, amount }));
     this.#notes.replaceChildren(...warnings.map((words) => element('li', {}, words)));
     setText(this.#charge, texts.charging.chargeAll({ count, amount }));
-    this.#charge.hidden = !isOperator || restore !== undefined || !due.some(isSent)
+    this.#charge.hidden = !isOperator || restore !== undefined || this.#wanted.length === 0
       || this.#preview.state !== 'current';
+    this.#agreed.root.hidden = !isOperator || !due.some(hasAgreedPart);
     this.#due.root.hidden = waiting.length === 0;
     this.#due.show(waiting.map((row) => this.#due.row(row.bidder, [
-      this.#buyerOf(row), cardWords(row.card), dataText(remarkOn(row)),
-      moneyOf(row.amount, currency),
-    ], row.obstacle === null ? '' : 'bad')));
+      this.#buyerOf(row), cardWords(row.card),
+      dataText(remarkOn(row, this.#amountOf(row), currency)),
+      moneyOf(this.#amountOf(row) || row.amount, currency),
+    ], this.#amountOf(row) > 0 ? '' : 'bad')));
   }
 
   /** @param {Api.ChargeList} list */
@@ -164,8 +196,7 @@ export class ChargesPage {
   async #askToCharge() {
     const { id } = this.#sale;
     if (id === null || this.#preview.data === null) return;
-    const wanted = this.#preview.data.due.filter(isSent)
-      .map(({ account, amount }) => ({ account: account ?? 0, amount }));
+    const wanted = this.#wanted;
     const action = this.#charge.textContent ?? '';
     const work = this.#work.root.hidden ? []
       : [...this.#work.root.querySelectorAll('li > p')].map((row) => row.textContent ?? '');
@@ -184,20 +215,22 @@ export class ChargesPage {
 }
 
 /** @param {Api.DueCharge} row */
-function isReady({ obstacle }) {
-  return obstacle === null;
+function hasAgreedPart({ obstacle, part }) {
+  return part !== undefined && (obstacle === 'above_consent' || obstacle === 'link_sent');
 }
 
 /**
- * A bill that exceeds the guest's consent is sent too, so that the guest receives a link to pay.
  * @param {Api.DueCharge} row
+ * @param {number} charged
+ * @param {string} currency
  */
-function isSent({ obstacle }) {
-  return obstacle === null || obstacle === 'above_consent';
-}
-
-/** @param {Api.DueCharge} row */
-function remarkOn({ obstacle, has_desk_lines: hasDeskLines, decline_code: declineCode }) {
-  if (obstacle !== null) return reasonWords(obstacle, declineCode);
-  return hasDeskLines ? texts.charging.deskLines : '';
+function remarkOn(row, charged, currency) {
+  const { obstacle, amount } = row;
+  if (obstacle !== null && charged === 0) return reasonWords(obstacle, row.decline_code);
+  const partWords = obstacle === 'refunded' ? texts.charging.refundedPart
+    : texts.charging.agreedPart;
+  return [
+    obstacle !== null && partWords({ rest: moneyOf(sumOf([amount, -charged]), currency) }),
+    row.has_desk_lines && texts.charging.deskLines,
+  ].filter(Boolean).join(' ');
 }

@@ -46,9 +46,9 @@ export function pendingRefundWords({ card_cases: cases = [], currency }) {
  * What has become of the charge of her saved card, or that it is still to come.
  * @param {Invoice} invoice with an open balance
  */
-export function chargeWords({ charges = [], saved_card: card, charge_by: chargeBy }) {
+export function chargeWords({ charges = [], will_be_charged: card }) {
   const last = charges.filter(({ status }) => status !== 'skipped').at(-1);
   if (last?.status === 'pending') return texts.card.pending;
   if (last?.status === 'failed') return texts.card.failed({ reason: last.reason ?? '' });
-  return card && !card.problem && chargeBy ? texts.card.willCharge({ card: cardWords(card) }) : '';
+  return card ? texts.card.willCharge({ card: cardWords(card) }) : '';
 }

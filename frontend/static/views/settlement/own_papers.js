@@ -188,7 +188,7 @@ export class OwnPapers {
         chargesTable(invoice, currency, (line) => (line.collected_at === undefined ? []
           : [' ', element('span', { className: 'badge' }, handedOverWords(invoice, line))])),
         invoice.payments.length + documents.length === 0 ? '' : paymentsTable(invoice, model),
-        ...textBlock(mayPay ? payment : ''), ...textBlock(hours),
+        ...textBlock(mayPay && !invoice.will_be_charged ? payment : ''), ...textBlock(hours),
         this.#actions(invoice, 'invoice', () => invoicePages(invoice, model),
           ...isForCharity(sale, model.house) ? [donation] : []),
       ],
