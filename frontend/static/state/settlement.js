@@ -17,11 +17,16 @@ export function isPaid({ settlement }) {
   return settlement?.paid_at !== undefined;
 }
 
+// A paid lot of a sale can still bear the debt for its bill's lines without a lot, such as gifts.
+export function hasDebt(lot) {
+  return !isPaid(lot) || lot.owed > 0;
+}
+
 export function isCollected({ settlement }) {
   return settlement?.collected_at !== undefined;
 }
 
-// The debts for these unpaid lots, as [{ currency, amount }]; currency is null for the default. In
+// The debts for these lots, as [{ currency, amount }]; currency is null for the default. In
 // a sale, a debt includes fees and part payments.
 export function sumsOf(lots) {
   const sums = new Map();

@@ -19,7 +19,7 @@ import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { dataText, Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
 import { labelOf, resembling } from '../../state/people.js';
-import { isCollected, isPaid } from '../../state/settlement.js';
+import { hasDebt, isCollected, isPaid } from '../../state/settlement.js';
 import { texts } from '../../texts/staff_texts.js';
 import { confirmPrice } from '../corrections/reserve_question.js';
 import { partyHash } from '../frame/page_sale.js';
@@ -29,7 +29,7 @@ import { statement, sumWords, titleOf } from '../settlement/statement.js';
 
 const CHOICES = {
   all: () => true,
-  owing: ({ lots }) => lots.some((lot) => !isPaid(lot)),
+  owing: ({ lots }) => lots.some(hasDebt),
   waiting: ({ lots }) => lots.some((lot) => !isCollected(lot)),
 };
 

@@ -7,7 +7,7 @@ import { dueWords } from '../../parts/fee_words.js';
 import { Table, dataText } from '../../parts/table.js';
 import { lotNumberOf } from '../../state/auction.js';
 import { amountDue } from '../../state/fees.js';
-import { isCollected, isPaid, sumsOf } from '../../state/settlement.js';
+import { hasDebt, isCollected, isPaid, sumsOf } from '../../state/settlement.js';
 import { texts } from '../../texts/texts.js';
 
 // model: store and house.
@@ -20,9 +20,9 @@ export function statement(lots, { store, house }) {
     dataText(titleOf(lot, store)), isPrivate(lot) ? '' : stateOf(lot),
     dueWords(lot, lot.price),
   ])));
-  const owed = lots.filter((lot) => !isPaid(lot));
+  const owed = lots.filter(hasDebt);
   const differs = owed.some((lot) => lot.owed !== undefined
-    && lot.owed !== amountDue(lot, lot.price));
+    && (isPaid(lot) || lot.owed !== amountDue(lot, lot.price)));
   const { payment, opening_hours: hours } = house.profile;
   return element('div', { className: 'statement' }, table.root,
     element('p', { className: 'statement-sum', textContent: owedWords(lots) }),
@@ -32,7 +32,7 @@ export function statement(lots, { store, house }) {
 
 export function owedWords(lots) {
   if (lots.some(isPrivate)) return texts.invoice.atDesk;
-  const owed = lots.filter((lot) => !isPaid(lot));
+  const owed = lots.filter(hasDebt);
   return owed.length === 0 ? texts.settlement.allPaid
     : texts.settlement.toPay({ amount: sumWords(owed) });
 }
