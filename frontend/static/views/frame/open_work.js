@@ -160,6 +160,8 @@ export class OpenWorkList {
       case 'postage':
         return row(texts.parcels.postageCount({ count }), texts.parcels.setPostage,
           inSale('parcels'));
+      case 'address_changed':
+        return row(texts.parcels.movedCount({ count }), texts.work.check, inSale('parcels'));
       case 'unsent_parcel':
         return row(texts.parcels.unsentCount({ count }), texts.parcels.sendAll, inSale('parcels'));
       case 'pending_charge':

@@ -22,6 +22,7 @@ function parcelOf(invoice) {
   const { address, lots = [] } = invoice.delivery ?? {};
   return [
     ...textBlock(`${partyWords(invoice)}\n${address ?? texts.parcels.noAddress}`),
+    ...textBlock(movedWords(invoice)),
     ...textBlock(lots.map(lineWords).join('\n') || texts.parcels.noLots),
   ];
 }
@@ -58,16 +59,26 @@ export function askForPostage({ invoice, path, tag }, usualRate) {
 /** @param {ReadInvoice} read */
 export function askToSend({ invoice, path, tag }) {
   const isUnpaid = invoice.balance > 0;
+  const hasMoved = invoice.delivery?.address_changed === true;
+  const usual = hasMoved ? texts.parcels.sendMoved : texts.parcels.send;
   const field = new Field(texts.parcels.tracking, textInput('tracking'),
     texts.parcels.trackingHint);
   return askAndSend({
-    title: texts.parcels.send, danger: isUnpaid,
-    action: isUnpaid ? texts.parcels.sendUnpaid : texts.parcels.send,
+    title: texts.parcels.send, danger: isUnpaid || hasMoved,
+    action: isUnpaid ? texts.parcels.sendUnpaid : usual,
     content: [...parcelOf(invoice), ...isUnpaid ? [unpaidWords(invoice)] : [], field.root],
     read: () => readText(field),
     send: (text, onRetry) => (
       changePaper('POST', `${path}/delivery/parcels`, { tracking: text || null }, onRetry, tag)),
   });
+}
+
+/**
+ * Empty unless the buyer's address has changed since the postage was set.
+ * @param {Api.Invoice} invoice
+ */
+export function movedWords({ delivery }) {
+  return delivery?.address_changed ? `${texts.parcels.moved}\n${delivery.postage_address}` : '';
 }
 
 /** @param {Api.Invoice} invoice */

@@ -16,7 +16,7 @@ import { offerRestorePage } from '../frame/restore_notice.js';
 import { lineWords, moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { choiceButtons, sentWords } from '../settlement/delivery.js';
 import { clearPapers, printPapers, saleWords, textBlock } from '../settlement/papers.js';
-import { askForPostage, askToSend, unpaidWords } from './parcel_dialogs.js';
+import { askForPostage, askToSend, movedWords, unpaidWords } from './parcel_dialogs.js';
 
 /** @typedef {With<Api.Invoice, 'delivery'>} Buyer */
 /** @typedef {import('./parcel_dialogs.js').ReadInvoice} ReadInvoice */
@@ -111,8 +111,9 @@ export class ParcelsPage {
     return this.#table.row(bidder, [
       element('a', { className: 'data', href, name: bidder }, partyWords(buyer)),
       textBlock(shown.map(lineWords).join('\n')),
-      lots.length === 0 ? '' : [...textBlock(place), element('div', { className: 'bill-actions' },
-        ...choiceButtons(buyer, false, () => this.#afterDialog(), 'link-button'))],
+      lots.length === 0 ? '' : [...textBlock(place), ...textBlock(movedWords(buyer)),
+        element('div', { className: 'bill-actions' },
+          ...choiceButtons(buyer, false, () => this.#afterDialog(), 'link-button'))],
       this.#postageOf(buyer),
       [
         ...textBlock(parcels.map(sentWords).join('\n')),

@@ -57,9 +57,10 @@ export function handedOverWords({ delivery }, { auction_id: id, collected_at: ti
 }
 
 /** @param {Api.InvoiceDelivery['parcels'][number]} parcel */
-export function sentWords({ sent_at: time, tracking }) {
+export function sentWords({ sent_at: time, tracking, sent_to: address }) {
   const day = formatDay(time, undefined);
-  return [texts.delivery.sent({ day }), tracking].filter(Boolean).join(' · ');
+  return [texts.delivery.sent({ day }), tracking, address?.replaceAll('\n', ', ')]
+    .filter(Boolean).join(' · ');
 }
 
 /**
