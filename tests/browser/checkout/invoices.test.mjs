@@ -333,7 +333,8 @@ scenario('a credit note, refund and payout leave a report without open balances'
   await operator.request('POST', `/api/auctions/${lots.Jug.id}/corrections`,
     { kind: 'void_result', reason: 'item_problem' });
   await signIn(dashboard, 'operator', '#/operators/report');
-  await expectText(shown(page.locator('.report-balance > p')),
+  await page.getByText('Bills and open balances').click();
+  await expectText(shown(page.locator('.report-summary')),
     '1 bill is not paid. 1 buyer has a credit. 1 consignor is not paid. '
     + 'Invoices not issued yet: 2.');
   assert.match(await csv(), new RegExp(`,-41\\.33,{6}\r\n'=Bob Lee #${bob.number},91,{6}\r\n`));
@@ -379,11 +380,11 @@ scenario('a credit note, refund and payout leave a report without open balances'
     /statement S1 .* -€127\.00 .* -€25\.40 Total €1,097\.60 .* Rug Not sold .* Balance €0\.00$/);
 
   await follow('Report');
-  await expectText(shown(page.locator('.report-balance > p')), 'No open balances.');
+  await expectText(shown(page.locator('.report-summary')), 'No open balances.');
   assert.match(await csv(), /\r\n20%,384\.5,76\.9,{5}\r\n.*\r\nCash,141,51\.33,0,89\.67,,,\r\n/s);
   await press(page, 'Print');
   await expectPrinted(dashboard,
-    /Report €509\.50 Buyer’s .* No open balances\. .* Cash box €89\.67 .* By method and clerk/);
+    /Report Lots .* The house keeps €509\.50 .* No open balances\. .* By method and clerk/);
 
   await withAnother(dashboard, async (other) => {
     await signInAs(other, cora, 'Cora', '#/mine/purchases');
@@ -419,7 +420,8 @@ scenario('a sale without fees has no word about them', async (dashboard) => {
   await expectText(dashboard.standing, /You lead/);
   await operator.request('POST', `/api/sales/${sale.id}/close`, {});
   await expectPlain('#/mine/purchases', /To pay · Fair\s+£5\s/);
-  await expectPlain(`#/operators/report?sale=${sale.id}`, /1 bill is not paid\. 1 consignor is not paid\./);
+  await expectPlain(`#/operators/report?sale=${sale.id}`,
+    /Owed to consignors\s+-£5\.00\s+The house keeps\s+£0\.00/);
   for (const [view, name, words] of [
     ['checkout', 'operator', 'Take'], ['consignors', 'Cora', 'Pay out'],
   ]) {

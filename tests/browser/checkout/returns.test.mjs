@@ -4,8 +4,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import { chooseOnLine, PAY, STATUS } from '../harness/checkout_page.mjs';
 import { launchBrowser } from '../harness/dashboard_page.mjs';
-import { expectCount, SLOWNESS } from '../harness/expect.mjs';
+import { expectCount, expectValue, SLOWNESS } from '../harness/expect.mjs';
 import { chosenLanguages, testOnce } from '../harness/language_choice.mjs';
 import { GalaRoom } from '../houses/gala_room.mjs';
 
@@ -64,12 +65,117 @@ for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
     await cleo.page.emulateMedia({ media: 'screen' });
 
     await cleo.go('#/operators/report');
-    await cleo.shows('.report-result', texts.orders.wholeIncome, '720');
+    await cleo.shows('.report-figures', texts.overview.raised, '720');
     const csv = await cleo.downloadFromMenu(texts.report.givers);
     assert.match(csv.text, /Ann Lee.*71.*540.*420.*540/);
     assert.deepEqual(room.problems, []);
   });
 }
+
+const billOf = (room, { number }) => `#/operators/checkout?sale=${room.sale.id}&party=%23${number}`;
+
+/** Opens the sale, and sells a lot to the guest. Resolves with the lot's id. */
+async function sellLot(room, guest, price) {
+  const { id } = await room.operator.createAuction(
+    { sale_id: room.sale.id, name: 'Quilt', starting_bid: 10 });
+  await room.api('POST', 'open', {});
+  await guest.placeBid(id, price);
+  await room.operator.request('POST', `/api/auctions/${id}/close`, {});
+  return id;
+}
+
+testOnce('Undo takes back the hand-over with its payment', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { checkout } = room.texts;
+  const ann = await room.seat('Ann Lee', '71');
+  await sellLot(room, ann, 500);
+  const cleo = await room.visit('Cleo', 'clerk', billOf(room, ann));
+  await cleo.part(PAY).click();
+  await cleo.shows(STATUS, '€500.00 taken from');
+  await cleo.shows('.bill-lines', 'Quilt', 'Collected');
+  await chooseOnLine(cleo.page, 'Cash', checkout.undo);
+  await cleo.confirm('Undo');
+  await cleo.shows('.party-panel', checkout.toPay, '€500.00', 'Quilt', checkout.toCollect);
+  assert.deepEqual(room.problems, []);
+});
+
+testOnce('all pages state the same sum raised after a refund', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { sale } = room;
+  const ann = await room.seat('Ann Lee', '71');
+  await room.operator.request('PATCH', `/api/sales/${sale.id}`, { goal: 1_000 });
+  await room.api('POST', 'items', { name: 'A new roof' });
+  const lot = await sellLot(room, ann, 500);
+  await ann.request('POST', `/api/sales/${sale.id}/items/1/orders`, { amount: 100 });
+  const payments = `invoices/${ann.number}/payments`;
+  await room.api('POST', payments, { amount: 650, donation: 50, method: 'cash' });
+  const visitor = await room.visit('', null, `#/sales/${sale.id}/event`);
+  await visitor.shows('.event-side', '€650', 'raised of');
+  await room.api('POST', payments, { amount: -500, method: 'cash', auction_id: lot });
+  await visitor.shows('.event-side', '€150', 'raised of');
+  const otto = await room.visit('Otto', 'operator', `#/operators/sales/${sale.id}/overview`);
+  await otto.shows('.figure:first-child', 'Raised so far', '€150');
+  await otto.go(`#/operators/sales/${sale.id}/report`);
+  await otto.shows('.report-sources', 'Lots', '€0.00', 'Gifts', '€150.00', 'Raised', '€150.00');
+  assert.doesNotMatch(await otto.part('.report-sources').innerText(), /The house keeps/);
+  await otto.go(`#/screen?sale=${sale.id}`);
+  await otto.shows('.screen-raised', '€150 raised');
+  assert.deepEqual(room.problems, []);
+});
+
+testOnce('tickets whose price includes tax cost and return exactly it', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { texts, sale } = room;
+  const otto = await room.visit('Otto', 'operator', `#/operators/sales/${sale.id}/items`);
+  await otto.press(texts.ticketing.add);
+  await otto.fill({ name: 'Dinner', price: '100', tax_percent: '19' });
+  assert.ok(await otto.dialog.getByLabel(texts.orders.includesTax).isChecked());
+  await otto.confirm(texts.account.save);
+  const ann = await room.visit('Ann', 'bidder', `#/sales/${sale.id}/tickets`, 500);
+  await ann.press('One more: Dinner');
+  await ann.shows('main', 'includes €31.93 of tax', 'Buy 2 tickets for €200');
+  await room.api('POST', 'items/1/orders', { bidder: `#${ann.number}`, quantity: 2 });
+  await ann.go(`#/sales/${sale.id}/ticket`);
+  await ann.shows('main', '€200');
+  await room.api('POST', `invoices/${ann.number}/payments`, { amount: 200, method: 'cash' });
+  await otto.go(billOf(room, ann));
+  await otto.shows('.party-details', 'at €100.00 (€200.00 with tax)', 'Total €200.00');
+  await otto.chooseMore(texts.checkout.refund);
+  await otto.part('[name="reduced"]').selectOption({ label: 'Order: 2 × Dinner' });
+  await expectValue(otto.dialog.locator('[name="amount"]'), '200.00');
+  await otto.confirm(texts.checkout.record);
+  await otto.shows('.party-details', 'Discount', '(-€200.00 with tax)');
+  await chooseOnLine(otto.page, 'Refunded', texts.checkout.undo);
+  await otto.shows('dialog', texts.checkout.undoRefund);
+  await otto.confirm('Undo');
+  await otto.shows('.party-details', 'Total €200.00 · Paid €200.00');
+  assert.equal((await room.api('GET', 'items/1')).item.count, 2);
+  assert.deepEqual(room.problems, []);
+});
+
+testOnce('the desk is asked before a parcel goes to a changed address', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { texts: { parcels }, sale } = room;
+  await room.operator.request('PATCH', `/api/sales/${sale.id}`, { delivery: true });
+  const ann = await room.seat('Ann Lee', '71');
+  const move = (address) => ann.request('PUT', `/api/accounts/${ann.number}/address`, { address });
+  await sellLot(room, ann, 50);
+  await move('2 Ann Road');
+  const path = `invoices/${ann.number}`;
+  await room.api('PUT', `${path}/delivery`, { method: 'deliver' });
+  await room.api('PUT', `${path}/delivery/postage`, { amount: 5 });
+  await room.api('POST', `${path}/payments`, { amount: 55, method: 'transfer' });
+  await move('9 Far Street\nAustralia');
+  const cleo = await room.visit('Cleo', 'clerk', `#/operators/sales/${sale.id}/overview`);
+  await cleo.shows('.work-list', parcels.movedCount({ count: 1 }));
+  await cleo.follow(room.texts.work.check);
+  await cleo.press(parcels.send);
+  await cleo.shows('dialog', '9 Far Street', parcels.moved, '2 Ann Road');
+  await cleo.inspect('changed-address');
+  await cleo.confirm(parcels.sendMoved);
+  await cleo.shows('.parcels', 'Sent on', '9 Far Street, Australia');
+  assert.deepEqual(room.problems, []);
+});
 
 testOnce('the desk enters the name for which a gift receipt waits', { timeout }, async (t) => {
   const room = await GalaRoom.open(t, browser, 'en-GB');

@@ -292,8 +292,8 @@ async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin, language }
   await desk.expectMail('cy', texts.invoice.invoice({ number: 6 }));
 
   await desk.follow(checkout.report);
-  await expectWords(main, checkout.noneOpen, `${checkout.income} ${money(90.5)}`,
-    `${checkout.netIncome} ${money(75.5)}`, `${checkout.cashBox} ${money(115.6)}`);
+  await expectWords(main, `${texts.report.unpaid} ${money(0).replace(/[.,]00/, '')}`,
+    `${texts.report.keeps} ${money(75.5)}`);
   assert.match((await desk.download(texts.report.file)).text.replaceAll(';', ','),
     new RegExp(`\n3,Lamp,Bob.* \\(#${bob.number}\\),Ann.* \\(#${ann.number}\\),100,10,10,`));
 

@@ -199,8 +199,12 @@ test('the report begins with its result, and lists each clerk’s payments', OPT
   const { page } = ada;
   const expectRows = (selector, wanted) => eventually(async () => assert.deepEqual(
     (await page.locator(selector).allInnerTexts()).map((row) => row.replace(/\s+/g, ' ')), wanted));
-  await expectText(page.locator('.report-figure'), '£280');
-  await expectRows('.report-chart tr', ['The house’s own lots £180.00', 'Gifts to appeals £100.00']);
+  await expectRows('.report-figures > *', ['Raised £700', 'Still to be paid £39.70 1 bill']);
+  await expectText(page.locator('.report-sources'),
+    /Raised\s+£700\.00\s+On no bill yet.*-£420\.00\s+The house keeps\s+£280\.00/s);
+  await expectRows('.report-receipts tr',
+    ['Cash 2 cash boxes £60.30', 'Cheque £180.00', 'Received £240.30']);
+  await press(page, '2 cash boxes');
   const [olga, ofCleo] = [`Olga (#${room.operator.number})`, `=Cleo (#${cleo.number})`];
   await expectRows('.payment-sums tbody tr', [
     'Cash £240.30 £180.00 £0.00 £60.30', `${olga} £0.20 £0.00 £0.00 £0.20`,
@@ -332,7 +336,7 @@ const IN_SIGHT = {
   parcels: ['.empty'],
   settlement: ['tbody tr'],
   consignors: ['[name="party"]'],
-  report: ['.button-primary', '.report-result'],
+  report: ['.button-primary', '.report-sources'],
   sales: ['.page-head .button', 'tbody tr'],
   new: ['[name="name"]', '.button-primary'],
   people: ['[name="search"]', 'tbody tr'],

@@ -5,7 +5,7 @@ import { after, before, test } from 'node:test';
 
 import { chooseOnLine } from '../harness/checkout_page.mjs';
 import { launchBrowser } from '../harness/dashboard_page.mjs';
-import { eventually, expectCount, expectText, SLOWNESS } from '../harness/expect.mjs';
+import { eventually, expectCount, SLOWNESS } from '../harness/expect.mjs';
 import { chosenLanguages, testOnce } from '../harness/language_choice.mjs';
 import { GalaRoom } from '../houses/gala_room.mjs';
 import { startFakeStripe } from '../servers/fake_stripe.mjs';
@@ -238,6 +238,7 @@ async function repairCards(room, { ann, otto, stripe }) {
   await otto.shows('.bill-balance', `${checkout.toPayOut} ${sum}`);
 
   await otto.go('#/operators/report');
+  await otto.part('summary').getByText(room.texts.report.all, { exact: true }).click();
   await otto.shows('.payment-sums', words.byStripe, room.money(388.3));
   await otto.inspect('report-cards');
   const csv = await otto.downloadFromMenu(room.texts.report.payments);
@@ -259,9 +260,10 @@ async function readPapers(room, { ann, otto }) {
   await ann.shows('.letter', 'Hill School', 'DE 123', 'Ann', texts.items.receipt, ...receipt);
 
   await otto.go('#/operators/report');
-  await otto.shows('.report', texts.orders.itemSum, room.money(500), texts.orders.giftSum,
-    room.money(2125), '5 × Dinner', room.money(500));
-  await expectText(otto.page.locator('.report-figure'), /2.975/);
+  await otto.shows('.report-sources', texts.report.gifts, room.money(2125),
+    texts.report.fixedPrices, room.money(500), texts.overview.raised, room.money(2975));
+  await otto.part('summary').getByText(texts.report.each).click();
+  await otto.shows('.report-lots', 'Quilt', '5 × Dinner', room.money(500));
   const csv = await otto.downloadFromMenu(texts.report.file);
   assert.match(csv.text, /5 × A new roof"?[,;]2125\b/);
   await otto.go('#/operators/audit');

@@ -5,25 +5,26 @@ import { readList } from '../../connection/lists.js';
 import { salePath } from '../../connection/writes.js';
 import { CSV_BEGIN, csvLine } from '../../format/csv.js';
 import { formatPercent, formatWhole } from '../../format/locale.js';
-import { REQUEST_TIMEOUT_MS, SHORT_ENTRIES_PAGE } from '../../limits.js';
+import { REQUEST_TIMEOUT_MS } from '../../limits.js';
 import { button } from '../../parts/controls.js';
-import { element } from '../../parts/element.js';
+import { element, replaceKeepingFocus } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { Menu } from '../../parts/menu.js';
 import { saleNameOf } from '../../parts/sale_words.js';
-import { numberKey } from '../../state/auction.js';
 import { isForCharity } from '../../state/sales.js';
 import { saveFile } from '../../parts/save_file.js';
 import { dataText } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
 import { OpenWorkList } from '../frame/open_work.js';
+import { saleHash } from '../frame/page_sale.js';
 import { billTable, FREE_LINES, moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { letter, printPapers } from '../settlement/papers.js';
 import { CheckoutFrame } from './checkout_frame.js';
+import { itemWords, readWholeReport, ReportLots } from './report_lots.js';
 import {
-  namedWords, paymentSections, readPaymentLines, ReportPayments,
+  namedWords, paymentSections, readPaymentLines, receiptsOf, ReportPayments,
 } from './report_payments.js';
-import { partsOf, resultOf } from './report_result.js';
+import { calculation, figuresOf, sourcesOf } from './report_result.js';
 
 /** @typedef {Api.Report} Report */
 /** @typedef {[words: string, ...amounts: number[]]} Row */
@@ -38,17 +39,23 @@ export class ReportPage {
   #frame;
   /** @type {Report | null} */
   #report = null;
-  #top = element('div', { className: 'report-top' });
+  #content = element('div', { hidden: true });
+  #figures = element('div', { className: 'figures report-figures' });
+  #sources = element('div', { className: 'report-sources' });
+  #receipts = element('div', { className: 'report-receipts' });
   #payments = new ReportPayments();
+  #lots;
+  #summary = element('p', { className: 'report-summary' });
   #tables = element('div', { className: 'report' });
-  #debts = element('div', { className: 'report-debts' });
+  #paymentFold = this.#fold(texts.report.all, texts.report.allNote, this.#payments.root);
+  #lotFold;
   #messages = element('div', {}, statusLine());
   #status = new FormStatus(this.#messages);
   #givers = this.#download(texts.report.givers, texts.checkout.giversFile, readGiverLines);
 
   actions = element('div', { className: 'page-actions' },
     new Menu(texts.report.download, [
-      this.#download(texts.report.file, texts.checkout.reportFile, readReportLines),
+      this.#download(texts.report.file, texts.checkout.reportFile, (sale) => this.#readLines(sale)),
       this.#download(texts.report.payments, texts.report.paymentsFile,
         ({ id }) => readPaymentLines(id)),
       this.#givers,
@@ -64,8 +71,13 @@ export class ReportPage {
     this.#work = new OpenWorkList(model);
     this.#workPanel = element('section', { className: 'report-work', hidden: true },
       element('h3', { textContent: texts.work.title }), this.#work.root);
-    this.#frame.body.append(this.#messages, this.#top, this.#workPanel, this.#tables,
-      this.#payments.root, this.#debts);
+    this.#lots = new ReportLots(model);
+    this.#lotFold = this.#fold(texts.report.each, texts.report.eachNote, this.#lots.root);
+    const folds = element('div', { className: 'report-folds' }, this.#paymentFold, this.#lotFold,
+      this.#fold(texts.report.balances, texts.report.balancesNote, this.#summary, this.#tables));
+    this.#content.append(this.#figures,
+      element('div', { className: 'report-columns' }, this.#sources, this.#receipts), folds);
+    this.#frame.body.append(this.#messages, this.#content, this.#workPanel);
     this.root = this.#frame.root;
   }
 
@@ -87,15 +99,89 @@ export class ReportPage {
 
   /** @param {Report | null} report */
   #show(report) {
+    const { sale } = this.#frame;
+    const { identity, house } = this.#model;
     this.#report = report;
     this.actions.hidden = report === null;
-    const { identity, sales, house } = this.#model;
-    this.#givers.hidden = !identity.isAtDesk
-      || !(report?.donation || isForCharity(sales.find(report?.sale_id ?? null), house));
-    this.#top.replaceChildren(...(report === null ? [] : [resultOf(report), balanceOf(report)]));
-    this.#payments.show(report);
-    this.#tables.replaceChildren(...(report === null ? [] : tablesOf(report, sectionsOf(report))));
-    this.#debts.replaceChildren(...(report === null ? [] : tablesOf(report, debtsOf(report))));
+    this.#content.hidden = report === null || sale === null;
+    this.#showFolded();
+    if (report === null || sale === null) return;
+    this.#givers.hidden = !identity.isAtDesk || !(report.donation || isForCharity(sale, house));
+    const checkout = identity.isAtDesk ? saleHash(sale.id, 'checkout') : null;
+    replaceKeepingFocus(this.#figures, ...figuresOf(report, this.#nameOfSum(sale), checkout));
+    const [sources, receipts] = this.#calculations(report, sale, (count) => Object.assign(
+      button(texts.report.cashBoxes({ count }), () => this.#unfoldPayments(), 'link-button'),
+      { name: 'cash' }));
+    this.#sources.replaceChildren(sources);
+    replaceKeepingFocus(this.#receipts, receipts);
+    this.#summary.textContent = summaryOf(report);
+    this.#tables.replaceChildren(...tablesOf(report, [...billsOf(report), ...debtsOf(report)]));
+  }
+
+  /** The lists are read only while they are unfolded. */
+  #showFolded() {
+    this.#payments.show(this.#paymentFold.open ? this.#report : null);
+    this.#lots.show(this.#lotFold.open ? this.#report : null);
+  }
+
+  #unfoldPayments() {
+    this.#paymentFold.open = true;
+    this.#paymentFold.querySelector('summary')?.focus();
+  }
+
+  /**
+   * @param {string} title
+   * @param {string} note
+   * @param {HTMLElement[]} content
+   * @returns {HTMLDetailsElement}
+   */
+  #fold(title, note, ...content) {
+    const fold = element('details', {},
+      element('summary', {}, element('b', {}, title), ' ', element('small', {}, note)),
+      element('div', {}, ...content));
+    fold.addEventListener('toggle', () => this.#showFolded());
+    return fold;
+  }
+
+  /**
+   * The overview uses the same word.
+   * @param {Api.Sale} sale
+   */
+  #nameOfSum(sale) {
+    return isForCharity(sale, this.#model.house) ? texts.overview.raised : texts.overview.sold;
+  }
+
+  /**
+   * @param {Report} report
+   * @param {Api.Sale} sale
+   * @param {(count: number) => HTMLElement} [cashNote]
+   */
+  #calculations(report, sale, cashNote) {
+    const { currency } = report;
+    return [
+      calculation(texts.report.sources, sourcesOf(report, sale, this.#nameOfSum(sale)), currency),
+      calculation(texts.report.receipts, receiptsOf(report, cashNote), currency),
+    ];
+  }
+
+  /**
+   * @param {Api.Sale} sale
+   * @returns {Promise<unknown[][]>}
+   */
+  async #readLines(sale) {
+    const report = await readWholeReport(sale.id);
+    /** @type {(title: string, steps: import('./report_result.js').Step[]) => Section} */
+    const sectionOf = (title, steps) => ({
+      heads: [title, texts.invoice.amount], rows: steps.map(({ words, amount }) => [words, amount]),
+    });
+    return [
+      [texts.invoice.sale, saleNameOf(sale)], [texts.staff.currency, report.currency],
+      ...[
+        sectionOf(texts.report.sources, sourcesOf(report, sale, this.#nameOfSum(sale))),
+        sectionOf(texts.report.receipts, receiptsOf(report)), ...allSectionsOf(report),
+      ].flatMap(({ heads, rows, sums = [] }) => [[], heads, ...rows, ...sums]),
+      [], ...soldLotsOf(report),
+    ];
   }
 
   /**
@@ -115,7 +201,8 @@ export class ReportPage {
     const [report, { sale }] = [this.#report, this.#frame];
     if (report === null || sale === null) return;
     const paper = { sale_id: sale.id, sale_name: sale.name, rehearsal: sale.rehearsal };
-    const page = letter(this.#model, { title: this.title, paper }, resultOf(report),
+    const page = letter(this.#model, { title: this.title, paper },
+      ...this.#calculations(report, sale),
       element('p', { textContent: summaryOf(report) }),
       ...tablesOf(report, allSectionsOf(report)));
     page.classList.add('report-paper');
@@ -135,25 +222,6 @@ function saveLines(lines, name) {
 }
 
 /** @param {Api.Sale} sale */
-async function readReportLines(sale) {
-  /** @type {{report: Report}} */
-  const { report } = await readList(`${salePath(sale.id)}/report?lots=1`,
-    ['report.lots', 'report.open_balances'],
-    { limit: SHORT_ENTRIES_PAGE, timeoutMs: REQUEST_TIMEOUT_MS });
-  /** @type {Section} */
-  const result = {
-    heads: [texts.report.parts, texts.invoice.amount], rows: partsOf(report),
-    sums: [[texts.orders.wholeIncome, report.whole_income]],
-  };
-  return [
-    [texts.invoice.sale, saleNameOf(sale)], [texts.staff.currency, report.currency],
-    ...[result, ...allSectionsOf(report)]
-      .flatMap(({ heads, rows, sums = [] }) => [[], heads, ...rows, ...sums]),
-    [], ...soldLotsOf(report),
-  ];
-}
-
-/** @param {Api.Sale} sale */
 async function readGiverLines(sale) {
   /** @type {Api.Givers} */
   const { givers } = await readList(`${salePath(sale.id)}/givers`, ['givers'],
@@ -170,8 +238,6 @@ async function readGiverLines(sale) {
 
 /** @param {Report} report */
 function soldLotsOf({ lots = [] }) {
-  // Pages list the lots by their ids.
-  lots.sort((a, b) => (numberKey(a.lot_number) < numberKey(b.lot_number) ? -1 : 1));
   return [[
     texts.staff.number, texts.selling.name, texts.checkout.buyer, texts.checkout.consignor,
     texts.invoice.hammer, texts.checkout.premium, texts.invoice.commission, texts.invoice.paddle,
@@ -183,7 +249,7 @@ function soldLotsOf({ lots = [] }) {
 }
 
 /**
- * Counts the open balances in the words of the open work, which the page shows below it.
+ * Counts the open balances in the words of the open work.
  * @param {Report} report
  */
 function summaryOf({ open_balances: balances, unissued }) {
@@ -202,20 +268,6 @@ function summaryOf({ open_balances: balances, unissued }) {
 }
 
 /**
- * How much of the buyers' money has arrived.
- * @param {Report} report
- */
-function balanceOf(report) {
-  const [table] = tablesOf(report, [{
-    heads: [texts.invoice.payments, texts.invoice.amount],
-    rows: [[texts.report.billed, report.total], [texts.settlement.paid, report.paid]],
-    sums: [[texts.invoice.stillOpen, report.balance]],
-  }]);
-  return element('section', { className: 'report-balance' }, table,
-    element('p', { textContent: summaryOf(report) }));
-}
-
-/**
  * @param {Report} report
  * @param {Section[]} sections
  */
@@ -231,7 +283,7 @@ function tablesOf({ currency }, sections) {
  * @param {Report} report
  * @returns {Section[]}
  */
-function sectionsOf(report) {
+function billsOf(report) {
   const { consignors, taxes } = report;
   const { amount, hammer, total, balance } = texts.invoice;
   const unlessZero = (/** @type {Row[]} */ ...rows) => (
@@ -244,11 +296,10 @@ function sectionsOf(report) {
     rows: [[hammer, report.hammer], ...unlessZero([texts.checkout.premium, report.premium],
       [texts.orders.itemSum, report.item ?? 0], [texts.orders.giftSum, report.gift ?? 0],
       ...freeLines, [texts.checkout.tax, report.tax])],
-    sums: [[total, report.total], [texts.settlement.paid, report.paid], [balance, report.balance]],
-  }, {
-    heads: [texts.orders.items, amount],
-    rows: (report.items ?? []).map((item) => (
-      [`${formatWhole(item.count)} × ${item.name}`, item.total])),
+    sums: [
+      [texts.report.billed, report.total], [texts.checkout.received, report.paid],
+      [balance, report.balance],
+    ],
   }, {
     heads: [texts.checkout.consignors, amount],
     rows: unlessZero([hammer, consignors.hammer],
@@ -257,12 +308,6 @@ function sectionsOf(report) {
     sums: [
       [total, consignors.total], [texts.checkout.paidOutSum, consignors.paid],
       [balance, consignors.balance],
-    ],
-  }, {
-    heads: [texts.room.house, amount],
-    rows: [
-      [texts.checkout.income, report.income], [texts.checkout.netIncome, report.net_income],
-      [texts.checkout.cashBox, report.cash],
     ],
   }, {
     heads: [texts.checkout.byRate, texts.checkout.net, texts.checkout.tax],
@@ -290,6 +335,11 @@ function debtsOf({ open_balances: balances }) {
  * @param {Report} report
  */
 function allSectionsOf(report) {
-  return [...sectionsOf(report), ...paymentSections(report), ...debtsOf(report)]
+  /** @type {Section} */
+  const items = {
+    heads: [texts.orders.items, texts.invoice.amount],
+    rows: (report.items ?? []).map((item) => [itemWords(item), item.total]),
+  };
+  return [...billsOf(report), items, ...paymentSections(report), ...debtsOf(report)]
     .filter(({ rows }) => rows.length > 0);
 }

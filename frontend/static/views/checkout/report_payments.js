@@ -22,7 +22,7 @@ const KINDS = {
   payment: texts.report.payment, refund: texts.report.refund, payout: texts.report.payout,
 };
 const SUM_HEADS = [
-  texts.checkout.received, texts.checkout.refunded, texts.checkout.paidOutSum,
+  texts.report.paidIn, texts.checkout.refunded, texts.checkout.paidOutSum,
   texts.checkout.remains,
 ];
 
@@ -53,15 +53,14 @@ export class ReportPayments {
   /** @type {Loader<Api.PaymentList>} */
   #loader = new Loader((saleId) => this.#read(saleId), { onData: (list) => this.#showList(list) });
 
-  root = element('section', { className: 'report-payments', hidden: true },
+  root = element('div', { className: 'report-payments' },
     element('h3', { textContent: texts.report.byClerk }), this.#sums.root, this.#entries);
 
-  /** @param {Api.Report | null} report null when the sale changes */
+  /** @param {Api.Report | null} report null while the payments are not visible */
   show(report) {
     const hasChanged = JSON.stringify(report?.clerks) !== JSON.stringify(this.#report?.clerks);
     const ways = report === null ? [] : waysOf(report);
     this.#report = report;
-    this.root.hidden = ways.length === 0;
     // A node of release 0.5 has neither the clerks' sums nor the list.
     this.#entries.hidden = report?.clerks === undefined;
     if (report === null) {
@@ -141,6 +140,23 @@ function waysOf({ methods, card_channels: channels = [], clerks = [] }) {
     .flatMap((one) => (one.method === 'card' && hasStripe
       ? channels.map((part) => ({ ...part, method: one.method })) : [one]))
     .filter((way) => hasAmounts(way) || clerks.some((one) => isOfWay(one, way)));
+}
+
+/**
+ * What the buyers have paid by each method, less their refunds.
+ * @param {Api.Report} report
+ * @param {(count: number) => string | HTMLElement} cashNote from the number of clerks with cash
+ * @returns {import('./report_result.js').Step[]}
+ */
+export function receiptsOf(report, cashNote = () => '') {
+  const boxes = report.clerks?.filter(({ method }) => method === 'cash').length ?? 0;
+  return [
+    ...waysOf(report).filter(({ received, refunded }) => received || refunded).map((way) => ({
+      words: wayWords(way), amount: sumOf([way.received, -way.refunded]),
+      note: way.method === 'cash' && boxes > 0 ? cashNote(boxes) : '',
+    })),
+    { words: texts.checkout.received, amount: report.paid, isSum: true },
+  ];
 }
 
 /**

@@ -220,8 +220,8 @@ export const STAFF_PAGES = {
     group: 'settle', help: 'checkout.html#paying-consignors', applies: hasConsignors,
   },
   report: {
-    name: texts.checkout.report, view: 'ReportPage', styles: [...BILLS, 'report'], group: 'settle',
-    may: (identity) => identity.isAtDesk || identity.mayAudit, applies: isSale,
+    name: texts.checkout.report, view: 'ReportPage', styles: [...BILLS, 'overview', 'report'],
+    group: 'settle', may: (identity) => identity.isAtDesk || identity.mayAudit, applies: isSale,
     help: `${GUIDE}#6-after-the-sale`,
   },
 
