@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdlib>
 #include <set>
+#include <sstream>
 
 #include "common/base/json_text.h"
 #include "common/base/json_writer.h"
@@ -41,7 +42,9 @@ const char* to_string(Notice::Kind kind) {
                                   "purchase_placed",
                                   "tickets_refunded",
                                   "ticket_announcement",
-                                  "guest_announcement"};
+                                  "guest_announcement",
+                                  "payment_undone",
+                                  "refund_corrected"};
     static_assert(names.size() == static_cast<std::size_t>(Notice::last_kind) + 1);
     return names.at(static_cast<std::size_t>(kind));
 }
@@ -75,6 +78,12 @@ StoredSubject stored_subject(const Notice& notice) {
         StoredSubject subject{notice.sale_id,
                               notice.number == 0 ? "" : std::to_string(notice.number)};
         if (!notice.provider_id.empty()) subject.detail += ' ' + notice.provider_id;
+        // A provider's id is one line of text, and an undo has none.
+        if (const auto& entry = notice.undone) {
+            subject.detail += '\n' + std::to_string(entry->id) + ' ' + entry->kind + ' ' +
+                              entry->method + ' ' + std::to_string(entry->time_us) + ' ' +
+                              entry->by;
+        }
         return subject;
     }
     return {notice.auction_id, std::string(to_string(notice.reason)) + stored_suffix(notice.loss)};
@@ -83,6 +92,12 @@ StoredSubject stored_subject(const Notice& notice) {
 void read_subject(std::uint64_t id, std::string_view detail, Notice& notice) {
     if (notice.is_about_invoice()) {
         notice.sale_id = id;
+        if (const std::size_t line_end = detail.find('\n'); line_end != std::string_view::npos) {
+            UndoneEntry& entry = notice.undone.emplace();
+            std::istringstream(std::string(detail.substr(line_end))) >> entry.id >> entry.kind >>
+                entry.method >> entry.time_us >> entry.by;
+            detail = detail.substr(0, line_end);
+        }
         const std::size_t space = detail.find(' ');
         notice.number = parse_number<std::uint64_t>(detail.substr(0, space)).value_or(0);
         if (space != std::string_view::npos) notice.provider_id = detail.substr(space + 1);
@@ -129,6 +144,15 @@ void append_members(std::string& out, const Notice& notice) {
     }
     if (notice.is_about_refund_or_dispute())
         members.text_or_null("provider_id", notice.provider_id);
+    if (notice.undone) {
+        members.flag("undo", true);
+        JSONObject entry = members.object("payment");
+        entry.text("id", std::to_string(notice.undone->id));
+        entry.text("kind", notice.undone->kind);
+        entry.text("method", notice.undone->method);
+        entry.time("time", notice.undone->time_us);
+        entry.text_or_null("by", notice.undone->by);
+    }
     if (notice.kind == Notice::Kind::extended) members.time("closing_time", notice.closing_time_us);
 }
 

@@ -13,6 +13,16 @@
 
 namespace gavel {
 
+// The payment, refund or payout that an undo has taken back. No text contains a space.
+struct UndoneEntry {
+    std::uint64_t id = 0;
+    std::string kind;  // like the next, as in the API
+    std::string method;
+    std::int64_t time_us = 0;
+    std::string by;  // the account that had entered it; "": none
+    bool operator==(const UndoneEntry&) const = default;
+};
+
 // A message to a participant of an auction.
 struct Notice {
     // Files and the log have the numbers.
@@ -45,20 +55,24 @@ struct Notice {
         dispute_lost,
         parcel_sent,  // only for a mail to the buyer; `number` is the id of the parcel
         // Only for mails, from format 33 on:
-        purchase_placed,  // without a card page; `number` is its first order
-        tickets_refunded,
+        purchase_placed,   // without a card page; `number` is its first order
+        tickets_refunded,  // from format 35 on, `number` is the id of the refund
         // To the holder of a ticket, and to another guest. `number` is the entry with the text.
         ticket_announcement,
         guest_announcement,
+        // From format 35 on:
+        payment_undone,    // only for webhooks that request it
+        refund_corrected,  // only for a mail, after the undo of a refund that was mailed
     };
-    static constexpr Kind last_kind = Kind::guest_announcement;
+    static constexpr Kind last_kind = Kind::refund_corrected;
     // The public ones.
     static constexpr Kind kinds[] = {Kind::won,      Kind::outbid,  Kind::lost,     Kind::unsold,
                                      Kind::extended, Kind::offered, Kind::corrected};
     static constexpr Kind invoice_kinds[] = {
         Kind::invoice_issued,   Kind::invoice_paid,   Kind::order_placed, Kind::order_voided,
         Kind::charge_succeeded, Kind::charge_failed,  Kind::gift_receipt, Kind::refund_recorded,
-        Kind::refund_reversed,  Kind::dispute_opened, Kind::dispute_won,  Kind::dispute_lost};
+        Kind::refund_reversed,  Kind::dispute_opened, Kind::dispute_won,  Kind::dispute_lost,
+        Kind::payment_undone};
 
     enum class Reason : std::uint8_t {
         none,
@@ -111,7 +125,8 @@ struct Notice {
     // A purchase, a refund of tickets, or an announcement.
     static constexpr bool is_about_event(Kind of_kind) {
         return of_kind == Kind::order_paid || of_kind == Kind::purchase_placed ||
-               of_kind == Kind::tickets_refunded || is_announcement(of_kind);
+               of_kind == Kind::tickets_refunded || of_kind == Kind::refund_corrected ||
+               is_announcement(of_kind);
     }
     bool is_about_refund_or_dispute() const {
         return kind >= Kind::refund_recorded && kind <= Kind::dispute_lost;
@@ -119,11 +134,13 @@ struct Notice {
     std::uint64_t sale_id = 0;
     std::uint64_t number = 0;  // of the document, or the id of the order; 0: there is none
     std::string provider_id;   // of a refund or dispute; "": it has none
+    // Of `payment_undone`, and of a `refund_recorded` that is an undo.
+    std::optional<UndoneEntry> undone;
 };
 
 // notices.db and the requests for mails have two values, named `auction_id` and `reason`, for
-// Notice's members auction_id, sale_id, reason, loss, number and provider_id. Releases share them,
-// so their form never changes.
+// Notice's members auction_id, sale_id, reason, loss, number, provider_id and undone. Releases
+// share them, so their form is only ever extended.
 struct StoredSubject {
     std::uint64_t id = 0;
     std::string detail;

@@ -166,8 +166,8 @@ nlohmann::json joined_person(nlohmann::json person, const nlohmann::json& merged
         add({{"other_emails", {{account, merged["email"]}}}});
     }
     for (const char* member : {"name", "language", "region", "address", "tax_number"}) fill(member);
-    for (const char* list :
-         {"other_emails", "desk_emails", "subjects", "passkeys", "cards", "push"}) {
+    for (const char* list : {"other_emails", "desk_emails", "subjects", "passkeys", "cards", "push",
+                             "parcel_addresses"}) {
         const nlohmann::json entries = merged.value(list, nlohmann::json::object());
         for (const auto& entry : entries.items()) add({{list, {{entry.key(), entry.value()}}}});
     }

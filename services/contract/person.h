@@ -25,6 +25,8 @@
 //                book says which one is in use
 //     seats      {SALE: {SEAT: {"n": name, "a": answer}}}, of the tickets that the person has
 //     bought
+//     parcel_addresses   {KEY: address}, for which a postage was set or to which a parcel was sent;
+//                the ledgers have the keys
 //
 // A change is a JSON merge patch (RFC 7386), so members that a version does not know survive it.
 namespace gavel {

@@ -148,7 +148,7 @@ constexpr std::string_view of_lot =
     "hammer_tax_percent value";
 constexpr std::string_view of_item =
     "price levels stock max_per_buyer goal value tax_percent available_in_preview admits "
-    "available_after_close seats";
+    "available_after_close price_includes_tax seats";
 constexpr std::string_view of_sale =
     "currency time_zone opens_at closes_at interval_seconds listed defaults rehearsal fees "
     "guest_limit card_limit delivery starts_at goal capacity tickets_approve pay_at_door";
@@ -261,7 +261,9 @@ std::vector<Route> rest_routes() {
         {"POST", "/api/sales/<sale_id>/invoices/<account>/payments", by_log(desk),
          audited("amount method reduce_price credit provider_id currency line quantity seats "
                  "auction_id "
-                 "premium received_on donation other_invoices undo"),
+                 "premium received_on donation other_invoices undo collected"),
+         &InvoicesAPI::write},
+        {"POST", "/api/sales/<sale_id>/payments/<payment_id>/undo", by_log(desk), audited(),
          &InvoicesAPI::write},
         {"PUT", "/api/sales/<sale_id>/invoices/<account>/delivery", by_log(any_account),
          audited("method"), &InvoicesAPI::write},

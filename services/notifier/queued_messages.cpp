@@ -24,6 +24,10 @@ std::optional<std::deque<Notice>> messages_in(const ServiceResult& result) {
             notice.index = queued.at("index");
             notice.time_us = queued.at("time_us");
             notice.provider_id = queued.value("provider_id", "");
+            if (const auto entry = queued.find("undone"); entry != queued.end()) {
+                notice.undone = {entry->at("id"), entry->at("kind"), entry->at("method"),
+                                 entry->at("time_us"), entry->at("by")};
+            }
             for (const AccountNumber account : queued.at("accounts")) {
                 notice.recipient = name_of_account(account);
                 notices.push_back(notice);

@@ -176,5 +176,27 @@ TEST_CASE("givers: one guest's many gifts take one place, and a void brings an e
           std::map<OrderId, std::string>{{1, "#2"}, {limits::shown_givers, "#1"}});
 }
 
+TEST_CASE("gift receipts: a free dinner that comes with a gift is listed, and lowers the gift") {
+    const auto receipt_at = [](std::uint8_t format) {
+        GalaBook g(format);
+        constexpr ItemId dinner = 3;
+        g.done({.action = SetItem{.sale_id = g.id,
+                                  .name = "Dinner",
+                                  .price = 0,
+                                  .value = 60 * GalaBook::pound,
+                                  .admits = true,
+                                  .is_free = true}});
+        g.done({.action = PlaceOrder{.sale_id = g.id,
+                                     .party = "#1",
+                                     .item = dinner,
+                                     .further_lines = {{GalaBook::appeal, 1, money(250).units}},
+                                     .free_items = {dinner}}});
+        g.done(g.payment(250));
+        return g.receipts() + " in " + std::to_string(g.party().receipts.back().gifts.lines.size());
+    };
+    CHECK(receipt_at(35) == "1: 190 in 2");
+    CHECK(receipt_at(34) == "1: 250 in 1");
+}
+
 }  // namespace
 }  // namespace gavel::auction

@@ -56,6 +56,7 @@ struct RandomMerges : SaleBook {
     }
 
     void step() {
+        now_us += 1;
         Command command = any_command();
         use_names_on_lot(command.action, book.find(auction_of(command.action)), book.accounts());
         REQUIRE(decode(encode(command)) == command);

@@ -26,6 +26,9 @@ struct PayingGala : GalaBook {
         return send(RecordPayment{
             .sale_id = id, .party = buyer, .units = -amount * pound, .is_undo = true});
     }
+    std::int64_t reopened(const std::string& buyer = "#1") const {
+        return pounds(reopened_by_refunds(sale_at(id), party(buyer)));
+    }
     // Pays the only open card page.
     void pay_page(const std::string& payment_id) {
         const auto [key, page] = *book.billing().cards().checkouts.begin();
@@ -205,7 +208,7 @@ TEST_CASE("payments: an undo takes back one entry of the desk, once, also after 
     g.book = AuctionBook::deserialize(g.book.serialize());
     CHECK(g.undo(100, "#2") == OutcomeCode::no_payment_to_undo);
     CHECK(g.undo(-100, "#2") == OutcomeCode::no_payment_to_undo);
-    CHECK_FALSE(has_standing_refund(g.party("#2")));
+    CHECK(g.reopened("#2") == 0);
     const SaleReport::Method sums = report_of(g.sale_at(g.id)).methods.back();
     CHECK((sums.received == GalaBook::pound && sums.refunded == 0));
     CHECK(first_rules_version(RecordPayment{.party = "#1", .units = 1, .is_undo = true}) == 32);
@@ -216,15 +219,33 @@ TEST_CASE("payments: a full refund stands until it is undone, which gives the gi
     g.give(300);
     g.done(g.payment(300));
     g.done(g.payment(-300));
-    CHECK(has_standing_refund(g.party()));
+    CHECK(g.reopened() == 300);
     g.next_day();
     CHECK(g.undo(-300) == OutcomeCode::accepted);
-    CHECK_FALSE(has_standing_refund(g.party()));
+    CHECK(g.reopened() == 0);
     CHECK(g.gift_days() == PayingGala::Days{0});
     g.next_day();
     CHECK(g.undo(300) == OutcomeCode::accepted);
     g.done(g.payment(300));
     CHECK(g.gift_days() == PayingGala::Days{2});
+}
+
+TEST_CASE("payments: a refund reopens neither a line whose price it has lowered, nor a later one") {
+    PayingGala g;
+    const ReducedLine ticket = g.book_seats(1);
+    g.give(50);
+    g.done(g.payment(150));
+    g.done(g.refund(100, ticket, 1));
+    g.next_day();
+    g.sell_lot(2'000, 0);
+    CHECK(g.reopened() == 0);
+    g.next_day();
+    g.done(g.payment(-30));
+    CHECK(g.reopened() == 30);
+    g.done(g.payment(2'030));
+    g.next_day();
+    g.sell_lot(400, 0);
+    CHECK(g.reopened() == 0);
 }
 
 TEST_CASE("payments: removing the mark of a paid lot is an undo, from format 32 on") {
@@ -233,7 +254,7 @@ TEST_CASE("payments: removing the mark of a paid lot is an undo, from format 32 
         const AuctionId lot = g.sell_lot(300, 100);
         for (const bool is_paid : {true, false}) g.send(MarkSettlement{{lot}, is_paid});
         REQUIRE(g.party().payments.size() == 2);
-        return has_standing_refund(g.party());
+        return g.reopened() > 0;
     };
     CHECK(is_refund(31));
     CHECK_FALSE(is_refund(32));

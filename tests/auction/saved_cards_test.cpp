@@ -265,7 +265,10 @@ TEST_CASE("charges: one whose parcel changes meanwhile issues no invoice") {
 
 TEST_CASE("charges: a refund stands unless it undoes an entry, or is undone") {
     const auto stands = [](std::vector<Payment> payments) {
-        return has_standing_refund({.bidder = "#1", .payments = std::move(payments)});
+        const Party buyer{.bidder = "#1",
+                          .free_lines = {{LineKind::donation, 1, 1'000}},
+                          .payments = std::move(payments)};
+        return reopened_by_refunds(Sale(), buyer) > 0;
     };
     using Standing = Payment::Standing;
     const auto cash = [](std::int64_t units, Standing standing = Standing::stands) {
@@ -283,6 +286,23 @@ TEST_CASE("charges: a refund stands unless it undoes an entry, or is undone") {
     CHECK(stands({card(100, "pi"), card(-100, "re")}));
     CHECK(stands({card(100, "pi"), card(-100, "")}));
     CHECK(stands({card(100, ""), cash(-100)}));
+}
+
+TEST_CASE("charges: the agreed part of a bill is charged only while the balance is the one seen") {
+    OnlineSale b;
+    b.owe_with_card();
+    b.give(292);
+    const auto part_of = [&b](std::int64_t balance) {
+        return ChargeCards{b.id, {{1, money(300).units, money(balance).units}}};
+    };
+    b.accept(b.charge(300));
+    CHECK(b.newest_charge().reason == "amount_changed");
+    b.accept(part_of(391));
+    CHECK(b.newest_charge().reason == "amount_changed");
+    b.accept(part_of(392));
+    b.end(b.open_newest(), CardFact::Kind::paid);
+    CHECK(b.balance() == 92);
+    CHECK(first_rules_version(part_of(392)) == 35);
 }
 
 TEST_CASE("charges: all charges of a sale together stay within the consent") {

@@ -5,6 +5,7 @@
 
 #include "common/http/response.h"
 #include "common/http/url.h"
+#include "services/accounts/mails/bill_text.h"
 #include "services/accounts/mails/event_mails.h"
 #include "services/contract/input.h"
 
@@ -71,6 +72,8 @@ bool can_be_turned_off(Notice::Kind kind) {
         case Kind::parcel_sent:
         case Kind::purchase_placed:
         case Kind::tickets_refunded:
+        case Kind::payment_undone:
+        case Kind::refund_corrected:
         case Kind::ticket_announcement:
         case Kind::charge_succeeded:
         case Kind::charge_failed: return false;
@@ -224,7 +227,10 @@ Task<> Draft::read_cost_of(std::string sale_id, std::vector<std::uint64_t> lot_i
         Money cost = money_of_sum(answer["cost"]);
         for (const std::uint64_t lot : lot_ids) lots_[lot].owed = std::exchange(cost, {});
     }
-    for (const std::uint64_t lot : lot_ids) lots_[lot].delivery = text_member(answer, "delivery");
+    for (const std::uint64_t lot : lot_ids) {
+        lots_[lot].delivery = text_member(answer, "delivery");
+        lots_[lot].card = card_to_charge_in(answer);
+    }
 }
 
 Task<> Draft::read_debts() {
@@ -235,29 +241,50 @@ Task<> Draft::read_debts() {
         const json page = co_await directory_.get(target + position);
         add_debts(page);
         const std::string next = text_member(page, "next");
-        if (next.empty()) co_return;
+        if (next.empty()) break;
         position = "&after=" + next;
     }
+    for (const std::uint64_t sale_id : sales_) co_await read_open_bill(sale_id);
+}
+
+Task<> Draft::read_open_bill(std::uint64_t sale_id) {
+    const json answer =
+        co_await directory_.get(invoice_path(sale_id, holder_.account) + "?level=linearizable");
+    const json& invoice = answer.at("invoice");
+    const std::string delivery = text_member(invoice.value("delivery", json::object()), "state");
+    if (invoice.at("balance") <= 0 || delivery == "needs_postage") co_return;
+    MailedLot& debt = debts_.emplace_back();
+    debt.name = text_member(invoice, "sale_name");
+    debt.amount = money_of_sum(invoice.at("balance"));
+    debt.currency = text_member(invoice, "currency");
+    debt.delivery = delivery;
+    debt.card = card_to_charge_in(invoice);
+    debt.bill = std::make_shared<const json>(invoice);
 }
 
 void Draft::add_debts(const json& page) {
     for (const json& row : page.at("winners")) {
         for (const json& lot : row.at("lots")) {
+            if (const auto sale_id = parse_id(text_member(lot, "sale_id"))) {
+                if (!lot.contains("rehearsal") && lot.value("owed", 0.0) > 0)
+                    sales_.insert(*sale_id);
+                continue;
+            }
             if (lot.value("settlement", json::object()).contains("paid_at")) continue;
-            const std::string delivery = text_member(lot, "delivery");
-            if (lot.contains("rehearsal") || delivery == "needs_postage") continue;
             const std::uint64_t auction_id = parse_id(text_member(lot, "auction_id")).value_or(0);
             MailedLot& unpaid = lots_[auction_id];
             unpaid = {auction_id, lot.at("name"), read_money(lot.at("price"), "price"),
                       text_member(lot, "currency")};
             unpaid.units = lot.value("units", std::int64_t{1});
-            unpaid.delivery = delivery;
-            if (lot.contains("owed")) unpaid.owed = money_of_sum(lot["owed"]);
         }
     }
     for (const json& debt : page.value("debts", json::array())) {
-        debts_.push_back({0, debt.at("sale_name"), money_of_sum(debt.at("owed")),
-                          text_member(debt, "currency")});
+        if (const auto sale_id = parse_id(text_member(debt, "sale_id"))) {
+            sales_.insert(*sale_id);
+        } else {  // a node of an earlier release does not say which sale it is
+            debts_.push_back({0, debt.at("sale_name"), money_of_sum(debt.at("owed")),
+                              text_member(debt, "currency")});
+        }
     }
 }
 

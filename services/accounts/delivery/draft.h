@@ -38,7 +38,7 @@ class Draft {
     const Holder& holder() const { return holder_; }
     // True if all notices are outdated.
     bool is_empty() const { return lots_.empty() && papers_.empty() && debts_.empty(); }
-    // Begins with the debts that belong to no lot.
+    // Begins with the open bills.
     std::vector<MailedLot> lots() const;
     // Without recipient and id. REQUIRES: !is_empty()
     Mail mail(const Letterhead& head, const std::string& link_secret, std::int64_t unix_us) const;
@@ -50,7 +50,9 @@ class Draft {
     Task<> read_sale_of(std::string sale_id, std::vector<std::uint64_t> lot_ids);
     Task<> read_cost_of(std::string sale_id, std::vector<std::uint64_t> lot_ids);
     Task<> read_debts();
+    // Adds the debts outside sales, and notes the sales in which a bill is open.
     void add_debts(const nlohmann::json& page);
+    Task<> read_open_bill(std::uint64_t sale_id);
 
     Task<> read_invoices();
     Task<> read_gift_receipts();
@@ -67,7 +69,7 @@ class Draft {
     AccountNumber addressed_ = house_account;
     Notice::Kind kind_ = Notice::Kind::won;
     std::map<std::uint64_t, Money> amounts_;  // by auction: the amount in its last notice
-    std::set<std::uint64_t> sales_;           // that have the documents
+    std::set<std::uint64_t> sales_;           // that have the documents or open bills
     std::set<std::uint64_t> numbers_;         // of these documents; see Notice::number
     Money sum_ = {};                          // of a payment or refund
 
@@ -77,7 +79,7 @@ class Draft {
     using LotsBySale = std::map<std::string, std::vector<std::uint64_t>>;
     LotsBySale lots_in_sales_;            // lots that need the name or the time zone of their sale
     LotsBySale won_in_sales_;             // lots that need their cost
-    std::vector<MailedLot> debts_;        // that belong to no lot
+    std::vector<MailedLot> debts_;        // the open bills
     std::vector<nlohmann::json> papers_;  // invoices, gift receipts, or an entry of a guest list
     nlohmann::json event_;                // the sale, if the paper has the facts for event_mail()
 };

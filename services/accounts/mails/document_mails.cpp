@@ -1,45 +1,16 @@
 // The mails about invoices, gift receipts and parcels (mails.h).
 
-#include <algorithm>
-#include <cmath>
 #include <nlohmann/json.hpp>
 
-#include "common/base/currency.h"
 #include "common/base/json.h"
 #include "common/zones/time_zone.h"
+#include "services/accounts/mails/bill_text.h"
 #include "services/accounts/mails/mails.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"
 
 namespace gavel::accounts {
 namespace {
-
-std::string sum_text(const Letterhead& head, const nlohmann::json& invoice,
-                     const nlohmann::json& sum) {
-    const double value = sum;
-    const std::string code = invoice.at("currency");
-    const auto step =
-        static_cast<double>(find_currency(code).value_or(Currency()).smallest_units());
-    constexpr double most_units = 9e18;
-    const double steps = std::round(std::abs(value) * Money::units_per_whole / step);
-    const std::int64_t units = static_cast<std::int64_t>(std::min(steps, most_units / step)) *
-                               static_cast<std::int64_t>(step);
-    return head.amount({value < 0 ? -units : units}, code);
-}
-
-// Describes a line of an invoice, without its amount.
-std::string line_text(const Letterhead& head, const nlohmann::json& line) {
-    const std::string kind = line.at("kind");
-    const std::string number = text_member(line, "lot_number");
-    const std::string text = line.contains("text") ? ", " + text_member(line, "text") : "";
-    if (kind == "hammer") {
-        return head.say("line.hammer",
-                        {{"number", number}, {"name", normalize_name(line.at("name"))}}) +
-               text;
-    }
-    if (kind == "premium") return head.say("line.premium", {{"number", number}}) + text;
-    return head.say("line.kind", {{"kind", kind}}) + text;
-}
 
 std::string document_title(const Letterhead& head, const nlohmann::json& document) {
     return head.say(
@@ -51,15 +22,6 @@ std::string document_title(const Letterhead& head, const nlohmann::json& documen
 // here.
 std::string day_text(const Letterhead& head, const nlohmann::json& object, const char* member) {
     return format_day(head.locale, text_member(object, member));
-}
-
-// own_line() and fact_line() return "" for an empty value.
-std::string own_line(const std::string& value) {
-    return value.empty() ? "" : value + '\n';
-}
-
-std::string fact_line(const Letterhead& head, const char* key, const std::string& value) {
-    return value.empty() ? "" : head.say(key, {{"value", value}}) + '\n';
 }
 
 std::string party_text(const Letterhead& head, const nlohmann::json& party) {
@@ -95,45 +57,12 @@ std::string document_head(const Letterhead& head, const nlohmann::json& invoice,
            fact_line(head, "fact.customer", text_member(invoice, "bidder"));
 }
 
-std::string charges_text(const Letterhead& head, const nlohmann::json& invoice,
-                         const nlohmann::json& document) {
-    const auto sum = [&](const nlohmann::json& of) { return sum_text(head, invoice, of); };
-    const nlohmann::json& lines = document.at("lines");
-    const bool has_tax = std::any_of(lines.begin(), lines.end(),
-                                     [](const auto& line) { return line.at("tax_percent") != 0; });
-    std::string text;
-    for (const auto& line : lines) {
-        std::string what = line_text(head, line);
-        if (line.value("quantity", 1) > 1) {
-            what =
-                head.say("line.unitPrice", {{"line", what}, {"price", sum(line.at("unit_price"))}});
-        }
-        text +=
-            own_line(head.say(has_tax ? "line.taxedAmount" : "line.amount",
-                              {{"line", what},
-                               {"amount", sum(line.at("amount"))},
-                               {"percent", format_number(head.locale, line.at("tax_percent"))}}));
-    }
-    for (const auto& rate : has_tax ? document.at("taxes") : nlohmann::json::array()) {
-        text += own_line(
-            head.say("document.tax", {{"percent", format_number(head.locale, rate.at("percent"))},
-                                      {"net", sum(rate.at("net"))},
-                                      {"tax", sum(rate.at("tax"))}}));
-    }
-    text += fact_line(head, "fact.total", sum(document.at("total")));
-    if (document.value("tax_exempt", false)) text += own_line(head.say("document.exempt"));
-    return text + own_line(text_member(document, "exemption"));
-}
-
 std::string invoice_text(const Letterhead& head, const nlohmann::json& invoice) {
     const nlohmann::json& document = invoice.at("documents").back();
-    std::string text = document_head(head, invoice, document) + '\n' +
-                       charges_text(head, invoice, document) + '\n';
-    if (invoice.at("paid") != 0) {
-        text += fact_line(head, "fact.paid", sum_text(head, invoice, invoice.at("paid")));
-    }
-    text += fact_line(head, "fact.balance", sum_text(head, invoice, invoice.at("balance")));
+    std::string text =
+        document_head(head, invoice, document) + '\n' + bill_text(head, invoice, document);
     if (invoice.at("balance") <= 0) return text;
+    text += own_line(how_it_is_paid(head, {.card = card_to_charge_in(invoice)}, ""));
     text += fact_line(head, "fact.reference", text_member(invoice, "reference"));
     const nlohmann::json payee = document.value("pay_to", nlohmann::json());
     if (payee.is_null()) return text;
@@ -249,8 +178,7 @@ Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& 
         }
         text.insert(0, thanks_text(head, invoice, is_gift));
     } else {
-        text += charges_text(head, invoice, invoice) +
-                fact_line(head, "fact.balance", sum_text(head, invoice, invoice.at("balance")));
+        text += bill_text(head, invoice, invoice);
     }
     std::string subject = say(has_failed ? "card.failedSubject"
                               : is_order ? "card.orderPaidSubject"

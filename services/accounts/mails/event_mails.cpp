@@ -6,6 +6,7 @@
 
 #include "common/formats/calendar.h"
 #include "common/formats/qr_code.h"
+#include "services/accounts/mails/bill_text.h"
 #include "services/accounts/mails/mails.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"
@@ -34,9 +35,11 @@ class EventMailWriter {
     }
 
     Mail refund() const {
-        return head_.payment_mail(say("refund.subject"),
-                                  say("refund.text") + '\n' + say("refund.seats") + '\n', "",
-                                  invoices_button(head_, letter_.link_secret), "");
+        const bool corrects = letter_.kind == Notice::Kind::refund_corrected;
+        return head_.payment_mail(
+            say(corrects ? "refund.correctedSubject" : "refund.subject"),
+            say(corrects ? "refund.corrected" : "refund.text") + '\n' + say("refund.seats") + '\n',
+            "", invoices_button(head_, letter_.link_secret), "");
     }
 
     Mail announcement() const {
@@ -79,9 +82,10 @@ class EventMailWriter {
         const Money due{letter_.facts.at("due_units")};
         if (is_paid_by_card() || due.units == 0) return "";
         const bool is_at_door = seats_ > 0 && letter_.sale.value("pay_at_door", false);
-        const std::string request =
-            head_.say(is_at_door ? "ticket.payAtDoor" : "ticket.onBill", {{"amount", amount(due)}});
-        return '\n' + request + '\n' + (is_at_door ? "" : head_.payment);
+        const std::string request = head_.say("ticket.onBill", {{"amount", amount(due)}});
+        const PaymentFacts facts{.due_at_door = is_at_door ? amount(due) : ""};
+        return '\n' + how_it_is_paid(head_, facts, request) + '\n' +
+               (is_at_door ? "" : head_.payment);
     }
 
     // Guests forward tickets to their companions and open them weeks later, so unlike the links
@@ -124,7 +128,9 @@ class EventMailWriter {
 Mail event_mail(const Letterhead& head, const EventLetter& letter) {
     const EventMailWriter writer(head, letter);
     if (Notice::is_announcement(letter.kind)) return writer.announcement();
-    return letter.kind == Notice::Kind::tickets_refunded ? writer.refund() : writer.purchase();
+    const bool is_purchase =
+        letter.kind == Notice::Kind::order_paid || letter.kind == Notice::Kind::purchase_placed;
+    return is_purchase ? writer.purchase() : writer.refund();
 }
 
 }  // namespace gavel::accounts

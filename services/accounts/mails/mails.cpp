@@ -8,6 +8,7 @@
 
 #include "common/base/json.h"
 #include "common/zones/time_zone.h"
+#include "services/accounts/mails/bill_text.h"
 #include "services/contract/amount_due.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
@@ -112,6 +113,8 @@ std::string sentence_about(const Letterhead& head, Kind kind, const MailedLot& l
         case Kind::parcel_sent:
         case Kind::purchase_placed:
         case Kind::tickets_refunded:
+        case Kind::payment_undone:
+        case Kind::refund_corrected:
         case Kind::ticket_announcement:
         case Kind::guest_announcement:
         case Kind::lost:
@@ -151,6 +154,8 @@ std::string subject_about(const Letterhead& head, Kind kind, const std::vector<M
         case Kind::parcel_sent:
         case Kind::purchase_placed:
         case Kind::tickets_refunded:
+        case Kind::payment_undone:
+        case Kind::refund_corrected:
         case Kind::ticket_announcement:
         case Kind::guest_announcement:
         case Kind::lost:
@@ -160,6 +165,16 @@ std::string subject_about(const Letterhead& head, Kind kind, const std::vector<M
         return lot.loss != MailedLot::Loss::withdrawn;
     });
     return say(is_unsold ? "subject.unsold" : "subject.withdrawn");
+}
+
+// One sentence stands for all lots of a mail, so it mentions a card only if that pays for all.
+PaymentFacts payment_facts_of(const std::vector<MailedLot>& lots) {
+    PaymentFacts facts{.card = lots.front().card};
+    for (const MailedLot& lot : lots) {
+        if (!lot.card) facts.card.reset();
+        if (lot.delivery == "unchosen" || !facts.is_incomplete()) facts.delivery = lot.delivery;
+    }
+    return facts;
 }
 
 }  // namespace
@@ -232,26 +247,25 @@ Mail lots_mail(const Letterhead& head, Kind kind, const std::vector<MailedLot>& 
             continue;
         text += head.say("thanks.buyer", {{"sale", lot.sale_name}}) + "\n\n";
     }
-    for (const MailedLot& lot : lots) text += sentence_about(head, kind, lot) + '\n';
-    const auto add_total = [&](const char* key) {
-        text += '\n' + head.say(key, {{"total", total_text(head, lots)}}) + '\n';
-    };
-    if (kind == Kind::unpaid) {
-        add_total(head.is_out_of_reach() ? "lot.payWithoutLink" : "lot.pay");
-    } else if (kind == Kind::won && has_fees(lots)) {
-        add_total("lot.totalWithFees");
-    } else if (kind == Kind::won && lots.size() > 1) {
-        add_total("lot.total");
+    for (const MailedLot& lot : lots) {
+        text += sentence_about(head, kind, lot) + '\n';
+        if (lot.bill == nullptr) continue;
+        text += '\n' + bill_text(head, *lot.bill, *lot.bill) + (&lot == &lots.back() ? "" : "\n");
     }
-    const auto has_delivery = [&lots](const char* state) {
-        return std::ranges::any_of(lots,
-                                   [state](const MailedLot& lot) { return lot.delivery == state; });
+    const auto with_total = [&](const char* key) {
+        return head.say(key, {{"total", total_text(head, lots)}});
     };
-    const bool must_choose = has_delivery("unchosen");
-    const bool is_incomplete = must_choose || has_delivery("needs_postage");
-    if (is_incomplete) {
-        text += '\n' + head.say(must_choose ? "parcel.choose" : "parcel.postageFollows") + '\n';
+    if (kind == Kind::won && (has_fees(lots) || lots.size() > 1)) {
+        text += '\n' + with_total(has_fees(lots) ? "lot.totalWithFees" : "lot.total") + '\n';
     }
+    const PaymentFacts facts = payment_facts_of(lots);
+    const std::string request =
+        kind != Kind::unpaid
+            ? ""
+            : with_total(head.is_out_of_reach() ? "lot.payWithoutLink" : "lot.pay");
+    if (const std::string how = how_it_is_paid(head, facts, request); !how.empty())
+        text += '\n' + how + '\n';
+    const bool is_incomplete = facts.is_incomplete();
     const bool is_purchase = is_incomplete || kind == Kind::unpaid || kind == Kind::offered ||
                              (kind == Kind::won && lots.size() > 1);
     const std::string place = is_purchase ? "purchases" : std::to_string(lots.front().auction_id);
@@ -266,7 +280,8 @@ Mail lots_mail(const Letterhead& head, Kind kind, const std::vector<MailedLot>& 
             head.payment.empty() ? head.say("lot.askHowToPay", {{"house", head.house}}) + '\n'
                                  : head.say("lot.howToPay") + '\n' + head.payment;
         return head.payment_mail(subject_about(head, kind, lots), text,
-                                 is_incomplete ? "" : instructions, button, unsubscribe_key);
+                                 is_incomplete || facts.card ? "" : instructions, button,
+                                 unsubscribe_key);
     }
     return head.linked_mail(subject_about(head, kind, lots), text, button, unsubscribe_key);
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
@@ -44,7 +45,10 @@ struct MailedLot {
     std::string time_zone = {};  // of the lot's sale; "": the house's
     // The state of its buyer's delivery, as the API names it; "": the sale offers none.
     std::string delivery = {};
-    std::string sale_name = {};  // "": the lot is in no sale
+    std::string sale_name = {};            // "": the lot is in no sale
+    std::optional<std::string> card = {};  // as in PaymentFacts
+    // Of a balance in a reminder: the invoice, as the API has it.
+    std::shared_ptr<const nlohmann::json> bill = {};
 };
 
 // One mail for notices of one kind about one or more lots. It has a link that signs the reader in

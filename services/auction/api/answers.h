@@ -17,6 +17,7 @@
 namespace gavel::auction {
 
 inline constexpr auto no_sale_message = "sale not found";
+inline constexpr auto no_payment_message = "the sale has no such payment, refund or payout";
 
 // The answer to a command about one auction. `document` may be null only if the outcome has no
 // auction. `lean` leaves out the bids.

@@ -187,6 +187,9 @@ class Authorization {
     void operator()(const RecordPayment& payment) const {
         check(payment.is_payout ? Right::operate : Right::desk, Relation::nobody);
     }
+    void operator()(const UndoPayment& undo) const {
+        check(undo.side == Side::buyer ? Right::desk : Right::operate, Relation::nobody);
+    }
     // Every account may pay its debts, also a suspended one.
     void operator()(const StartCheckout& start) const {
         const AccountNumber buyer = accounts_.holder_of(account_named(start.party));

@@ -12,6 +12,7 @@
 #include "services/auction/book/persons/next_bidder.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/book/sums/delivery.h"
+#include "services/auction/book/sums/lot_shares.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/json/fees_json.h"
 #include "services/auction/json/public_auction.h"
@@ -88,7 +89,7 @@ class Page {
         if (!invoiced_.contains(auction.id)) {
             const Party& buyer = sale->ledger.party(lot->second.buyer);
             const DeliveryState delivery = delivery_state(*sale, buyer);
-            for (const auto& [id, share] : shares_of(*sale, buyer)) {
+            for (const auto& [id, share] : lot_shares(*sale, buyer)) {
                 invoiced_[id] = {share, sale->ledger.lots.at(id).collected_us, delivery};
             }
         }
@@ -248,6 +249,7 @@ std::string debts_without_lots(const AuctionBook& book, const std::optional<std:
         if (owed <= 0) return;
         JSONObject debt(debts);
         debt.text("bidder", party.bidder);
+        debt.text("sale_id", std::to_string(sale.id));
         debt.text("sale_name", sale.details.name);
         debt.text("currency", sale.details.currency.code);
         append_units(debt.begin("owed"), owed, any_currency());

@@ -302,8 +302,15 @@ void People::add_record(Batch& batch, AccountNumber account, const json& person,
         base64url(house_.host().random_bytes(limits::salt_bytes)) + ' ' + json_text(person)));
     batch.bytes += batch.records.back().bytes->size();
     const bool reports_names = house_.rules_version() >= Command::rules_with_separate_receipts;
-    batch.command.changes.push_back({account, batch.records.back().sha256, has_new_address,
-                                     reports_names && lacks_name(person)});
+    const bool has_moved =
+        account != house_account &&
+        house_.rules_version() >= Command::rules_with_parcel_addresses &&
+        text_member(person, "address") != text_member(stored(account), "address");
+    batch.command.changes.push_back({.account = account,
+                                     .record = batch.records.back().sha256,
+                                     .has_new_address = has_new_address,
+                                     .lacks_name = reports_names && lacks_name(person),
+                                     .has_new_postal_address = has_moved});
 }
 
 json People::changed_person(const Change& change) {

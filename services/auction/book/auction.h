@@ -193,6 +193,15 @@ struct SalePlace {
     bool operator==(const SalePlace&) const = default;
 };
 
+// The last result of uncounted_bids(), which reads all bids up to the last retraction. It is
+// derived from them, so it is neither stored nor compared.
+struct UncountedBids {
+    std::int64_t closing_time_us = 0;  // at that retraction
+    std::uint32_t end = 0;             // of the bids that were read
+    std::uint32_t count = 0;
+    bool operator==(const UncountedBids&) const { return true; }
+};
+
 // One auction in the book. The list of bids only grows, so its first n bids are the state after the
 // nth bid. Each bid is above the one before, except where RuleState says otherwise.
 struct Auction {
@@ -230,6 +239,7 @@ struct Auction {
     // the auction keeps its announced times. When an operator extends all auctions, it changes, and
     // all times of the auction move together.
     std::int64_t ahead_us = 0;
+    mutable UncountedBids uncounted;
     // Converts one of these times to log time. 0 is no time.
     std::int64_t in_log_time(std::int64_t own_us) const {
         return own_us == 0 ? 0 : own_us - ahead_us;

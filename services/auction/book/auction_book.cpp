@@ -13,6 +13,7 @@
 #include "services/auction/book/billing/invoices/lines.h"
 #include "services/auction/book/billing/invoices/parcels.h"
 #include "services/auction/book/billing/invoices/payments.h"
+#include "services/auction/book/billing/invoices/undoing.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/billing/orders/orders.h"
 #include "services/auction/book/billing/orders/unpaid_tickets.h"
@@ -109,9 +110,10 @@ Applied AuctionBook::apply(const Command& command, std::uint64_t index) {
         command.rules_version >= Command::rules_with_people) {
         begin_people();
     }
-    const bool had_receipts = rules_version_ >= Command::rules_with_gift_receipts;
-    rules_version_ = std::max(rules_version_, command.rules_version);
-    if (!had_receipts) begin_receipts(command);
+    if (command.rules_version > rules_version_) {
+        rules_version_ = command.rules_version;
+        upgrade_ledgers(command);
+    }
     if (has_archive() && !had_archive) {
         for (const auto& auction : auctions()) begin_rest(auctions_.to_change(*auction));
     }
@@ -123,8 +125,10 @@ Applied AuctionBook::apply(const Command& command, std::uint64_t index) {
         daily_heads_.end_day([this](AuctionId id) -> const Auction& { return auctions_.at(id); });
     }
     if (receipt_keys_.empty()) add_receipt_key(command);
-    Applied applied = take_effect(command);
-    if (checks_book_invariants()) check_invariants(*this, applied);
+    Applied applied =
+        checks_book_invariants()
+            ? take_checked_effect(*this, command, [&] { return take_effect(command); })
+            : take_effect(command);
     if (has_archive()) {
         archive_old_auctions(applied.left);
         archive_old_heads(applied.left);
@@ -185,7 +189,7 @@ Applied AuctionBook::take_effect(const Command& command) {
     }
     // A new sale has a new ledger, and the archive may have one of an earlier format.
     if (command.action.is<CreateSale>() || command.action.is<RecallLedger>()) {
-        begin_receipts(command);
+        upgrade_ledgers(command);
     }
     move_reopened_debts(command, applied);
     if (may_change_ledgers(command, applied)) follow_ledgers(command);

@@ -302,8 +302,9 @@ class AuctionBook {
         return accounts_.apply(
             action, {time_us_, account_named(command.caller.value_or("")), command.rules_version});
     }
-    // From format 22 on (decisions/settlements.cpp): see billing/gift_receipts/.
-    void begin_receipts(const Command& command);
+    // From format 22 on (decisions/settlements.cpp). The first gives the ledgers in the book the
+    // rules of the book's format. For the second, see billing/gift_receipts/.
+    void upgrade_ledgers(const Command& command);
     void follow_ledgers(const Command& command);
     // A merged account keeps its paid documents of past sales, until a command changes their sums.
     void move_reopened_debts(const Command& command, const Applied& applied);

@@ -399,6 +399,7 @@ struct ChangePeople {
         // and the mailed links of all its numbers. From format 31 on. From format 32 on, it also
         // no longer counts as invited to any sale.
         bool ends_access = false;
+        bool has_new_postal_address = false;  // from format 35 on
         bool operator==(const Change&) const = default;
     };
     // AccountTable::people_version() of the records that the sender has compared the new ones with.
@@ -501,7 +502,7 @@ using ActionVariant = std::variant<
     CardFact, GiveUpRefund, ChangeGuests, CopyLot, SaveCard, RemoveCard, ConsentToCharges,
     ChargeCards, GiveUpCharges, AssignPayment, ConfirmRestore, AddReceiptKey, ChangeSetup,
     FinishRestore, NoteRequest, ChangeDelivery, SendAnnouncement, ReleaseTickets, ChangeSeats,
-    RecordArrival>;
+    RecordArrival, UndoPayment>;
 
 // Only command.cpp compiles these members, which have a branch for each alternative.
 struct Action : ActionVariant {
@@ -585,6 +586,11 @@ struct Command {
     static constexpr std::uint8_t rules_with_awaited_postage = 32;  // by a merge or a charge
     static constexpr std::uint8_t rules_with_kept_refund_marks = 31;
     static constexpr std::uint8_t rules_with_kept_deadlines = 34;  // of decided transactions
+    static constexpr std::uint8_t rules_with_one_allocation = 35;
+    static constexpr std::uint8_t rules_with_acts = 35;  // of the desk; see invoices/undoing.h
+    static constexpr std::uint8_t rules_with_parcel_addresses = 35;
+    static constexpr std::uint8_t rules_with_offset_gifts = 35;
+    static constexpr std::uint8_t rules_with_archived_raised = 35;
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;

@@ -11,12 +11,14 @@
 #include "common/base/json.h"
 #include "common/base/json_writer.h"
 #include "common/http/invalid_field.h"
+#include "services/auction/book/auction_book.h"
 #include "services/auction/book/format/sale_fields.h"
 #include "services/auction/json/account_fields.h"
 #include "services/auction/json/create_input.h"
 #include "services/auction/json/fees_json.h"
 #include "services/auction/json/lot_values.h"
 #include "services/auction/json/presentation_json.h"
+#include "services/auction/json/raised.h"
 #include "services/contract/fields.h"
 #include "services/contract/limits.h"
 #include "services/contract/names.h"
@@ -202,7 +204,7 @@ void write_sale_member(SaleWriter& out, const char* name) {
 
 void write_progress(SaleWriter& out, const char*) {
     const Sale& sale = out.sale;
-    const SaleTable& sales = out.view.sales;
+    const SaleTable& sales = out.view.book.sales();
     out.text("state", to_string(sale.state));
     out.number("lot_count", static_cast<std::int64_t>(sale.lots.size()));
     out.number("open_lots", sales.open_lots(sale.id));
@@ -233,6 +235,14 @@ void write_item_sums(SaleWriter& out, const char*) {
     out.number("ticket_count", tickets);
     if (tickets != 0) out.number("seats_taken", out.sale.seats_taken());
     if (has_late_appeal) out.flag("takes_gifts_after_close", true);
+}
+
+void write_raised(SaleWriter& out, const char* name) {
+    const Sale& sale = out.view.with_ledger != nullptr ? *out.view.with_ledger : out.sale;
+    if (const auto raised = raised_in(out.view.book, sale)) {
+        JSONObject sums = out.object(name);
+        add_raised(sums, *raised, sale.details.currency);
+    }
 }
 
 void write_sells_tickets(SaleWriter& out, const char* name) {
@@ -338,6 +348,7 @@ constexpr std::array all_sale_fields{
                &SaleWriter::flag_if_set>("pay_at_door"),
     SaleField{"", write_admission},
     SaleField{"", write_item_sums},
+    SaleField{"raised", write_raised},
     resettable<&Announcement::cover, &EditSale::cover, read_image_hash, &SaleWriter::image_or_null>(
         "cover"),
     resettable<&Announcement::place, &EditSale::place, line_up_to<limits::max_place_bytes>,

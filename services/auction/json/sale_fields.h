@@ -19,12 +19,16 @@ EditSale read_sale_edit(const nlohmann::json& object);
 // How much of a sale a response shows. Lists leave out the long texts.
 enum class SaleExtent : std::uint8_t { in_list, whole, with_lot_ids };
 
+class AuctionBook;
+
 // What a response depends on besides the sale.
 struct SaleView {
-    const SaleTable& sales;
+    const AuctionBook& book;
     SaleExtent extent = SaleExtent::whole;
     bool is_for_staff = false;
     bool takes_cards = false;  // the house is set up for saved cards
+    // A copy of the sale, if its ledger was read from the archive.
+    const Sale* with_ledger = nullptr;
 };
 
 void append_sale(std::string& out, const Sale& sale, const SaleView& view);

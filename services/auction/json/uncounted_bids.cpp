@@ -44,10 +44,7 @@ bool takes_back_all(const Auction& auction, std::uint32_t number, const Bid& lea
            retracts_all(lead.time_us, auction.rule_state->closing_time_after(number));
 }
 
-}  // namespace
-
-std::uint32_t uncounted_bids(const Auction& auction, std::uint32_t bid_count) {
-    const std::size_t end = std::min<std::size_t>(bid_count, auction.bids.end_of_retractions());
+std::uint32_t count_uncounted(const Auction& auction, std::uint32_t end) {
     std::vector<Bid> standing;
     for (std::uint32_t number = 0; number < end; ++number) {
         Bid bid = auction.bids[number];
@@ -62,6 +59,21 @@ std::uint32_t uncounted_bids(const Auction& auction, std::uint32_t bid_count) {
         standing.push_back(std::move(bid));
     }
     return static_cast<std::uint32_t>(end - standing.size());
+}
+
+}  // namespace
+
+std::uint32_t uncounted_bids(const Auction& auction, std::uint32_t bid_count) {
+    const auto end = static_cast<std::uint32_t>(
+        std::min<std::size_t>(bid_count, auction.bids.end_of_retractions()));
+    if (end == 0) return 0;
+    const std::int64_t closing_time_us =
+        auction.rule_state ? auction.rule_state->closing_time_after(end - 1) : 0;
+    UncountedBids& last = auction.uncounted;
+    if (last.end != end || last.closing_time_us != closing_time_us) {
+        last = {closing_time_us, end, count_uncounted(auction, end)};
+    }
+    return last.count;
 }
 
 }  // namespace gavel::auction

@@ -22,6 +22,14 @@ Units largest_discount(Units net, Percent percent, Units most, Units gross, std:
     return low * step;
 }
 
+// The tax is chosen so that the rest of the line has the tax that its price contains. Several
+// discounts therefore add up to exactly the line's net sum and tax.
+std::int64_t tax_of_discount(const InvoiceLine& line, std::int64_t gross, std::int64_t step) {
+    const std::int64_t tax = line.included_tax.value_or(0);
+    return std::clamp(tax - tax_in(line.priced_units() - gross, line.tax, step),
+                      std::max<std::int64_t>(gross - line.units, 0), std::min(tax, gross));
+}
+
 std::vector<InvoiceLine> discounts_for(const Charges& position, Units gross, std::int64_t step) {
     std::vector<InvoiceLine> lines;
     const auto add = [&lines](Units amount, Percent percent) {
@@ -36,9 +44,10 @@ std::vector<InvoiceLine> discounts_for(const Charges& position, Units gross, std
         const auto& [percent, sum] = *rate;
         if (percent == 0 || sum.net <= 0 || remaining <= 0) continue;
         const Units share = gross * (sum.net + sum.tax) / remaining;
-        const Units discount = largest_discount(sum.net, percent, sum.net, share, step);
+        const Units net = position.taxed_net(percent);
+        const Units discount = largest_discount(net, percent, sum.net, share, step);
         add(discount, percent);
-        gross -= saved_by(discount, sum.net, percent, step);
+        gross -= saved_by(discount, net, percent, step);
         remaining -= sum.net + sum.tax;
     }
     add(gross, 0);

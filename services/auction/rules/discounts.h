@@ -14,6 +14,10 @@ Units saved_by(Units discount, Units net, Percent percent, std::int64_t step);
 // The largest discount up to `most` that takes at most `gross` off a net sum and its tax.
 Units largest_discount(Units net, Percent percent, Units most, Units gross, std::int64_t step);
 
+// The part of a discount of `gross` that is tax, on a line whose price includes tax. `line` is what
+// earlier discounts have left of it. REQUIRES: 0 <= gross <= line.priced_units()
+std::int64_t tax_of_discount(const InvoiceLine& line, std::int64_t gross, std::int64_t step);
+
 // Discounts, without ids, that lower the total by exactly `gross`. Each tax rate bears its share,
 // and any remainder from rounding becomes an untaxed discount. REQUIRES: `gross` is at most the
 // total

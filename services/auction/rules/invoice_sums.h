@@ -4,6 +4,7 @@
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -91,6 +92,14 @@ struct InvoiceLine {
     ReducedLine reduces = {};  // of a discount
     // Unix time. Only for a buyer's donation, shipping or charge, from format 28 on.
     std::int64_t added_us = 0;
+    // The rest is empty before format 35.
+    // Of a price that includes tax, and of its discounts: the tax, which is not rounded again.
+    std::optional<std::int64_t> included_tax = {};
+    std::int64_t joined_us = 0;  // Unix time at which it joined this bill, if it is older
+    std::uint64_t act = 0;       // Payment::act of the entry that has added it
+
+    // In the terms of its price: with tax only if that includes it.
+    std::int64_t priced_units() const { return units + included_tax.value_or(0); }
     bool operator==(const InvoiceLine&) const = default;
 };
 
@@ -120,6 +129,14 @@ struct Charges {
         for (const InvoiceLine& line : lines) sum += line.units;
         return sum;
     }
+    // The sum at this rate on which tax is rounded: that of the lines that do not include it.
+    Units taxed_net(Percent percent) const {
+        Units sum = 0;
+        for (const InvoiceLine& line : lines) {
+            if (line.tax == percent && !line.included_tax) sum += line.units;
+        }
+        return sum;
+    }
     bool operator==(const Charges&) const = default;
 };
 
@@ -132,6 +149,12 @@ inline Units rounded(Units product, std::int64_t step) {
 
 inline Units tax_on(Units net, Percent percent, std::int64_t step) {
     return rounded(net * percent, step);
+}
+
+// The tax that a price with tax contains. REQUIRES: gross >= 0
+inline std::int64_t tax_in(std::int64_t gross, Percent percent, std::int64_t step) {
+    const Units divisor = Units{hundred_percent + percent} * step;
+    return static_cast<std::int64_t>((Units{gross} * percent + divisor / 2) / divisor * step);
 }
 
 // The fee before rounding. Tiers are marginal: each applies to the part of the price within it.
@@ -165,11 +188,33 @@ inline bool costs_buyers_more(const Fees& after, const Fees& before, std::int64_
            std::any_of(before.premium.begin(), before.premium.end(), rises_at);
 }
 
-// Tax is computed once for each rate, on all lines.
+// Adds up lines with their tax. Tax is rounded once for each rate, on all lines that do not include
+// it, so the cost of a line depends on the lines before it.
+class RunningTotal {
+  public:
+    explicit RunningTotal(std::int64_t step) : step_(step) {}
+    // Returns the amount by which the line raises the total.
+    Units add(const InvoiceLine& line) {
+        if (line.included_tax || line.tax == 0) return line.priced_units();
+        Units& net = nets_[line.tax];
+        const Units before = tax_on(net, line.tax, step_);
+        net += line.units;
+        return line.units + tax_on(net, line.tax, step_) - before;
+    }
+
+  private:
+    std::int64_t step_;
+    std::map<Percent, Units> nets_;
+};
+
 inline Charges with_tax(std::vector<InvoiceLine> lines, std::int64_t step) {
     Charges charges{std::move(lines), {}};
-    for (const InvoiceLine& line : charges.lines) charges.taxes[line.tax].net += line.units;
-    for (auto& [percent, sum] : charges.taxes) sum.tax = tax_on(sum.net, percent, step);
+    RunningTotal total(step);
+    for (const InvoiceLine& line : charges.lines) {
+        TaxSum& sum = charges.taxes[line.tax];
+        sum.net += line.units;
+        sum.tax += total.add(line) - line.units;
+    }
     return charges;
 }
 
@@ -186,8 +231,11 @@ inline Charges not_issued(const Charges& position, const std::vector<const Charg
     const auto add = [&](const InvoiceLine& line, int sign) {
         const auto [place, is_new] =
             places.try_emplace({line.kind, line.id, line.tax}, next.lines.size());
-        if (is_new) next.lines.emplace_back(line).units = 0;
-        next.lines[place->second].units += sign * line.units;
+        if (is_new) next.lines.push_back(line);
+        InvoiceLine& sum = next.lines[place->second];
+        sum.units = (is_new ? 0 : sum.units) + sign * line.units;
+        if (!line.included_tax) return;
+        sum.included_tax = (is_new ? 0 : sum.included_tax.value_or(0)) + sign * *line.included_tax;
     };
     for (const InvoiceLine& line : position.lines) add(line, 1);
     for (const Charges* const document : earlier) {
@@ -197,7 +245,7 @@ inline Charges not_issued(const Charges& position, const std::vector<const Charg
             next.taxes[percent].tax -= sum.tax;
         }
     }
-    std::erase_if(next.lines, [](const InvoiceLine& line) { return line.units == 0; });
+    std::erase_if(next.lines, [](const InvoiceLine& line) { return line.priced_units() == 0; });
     std::erase_if(next.taxes, [](const auto& rate) { return rate.second == TaxSum(); });
     return next;
 }

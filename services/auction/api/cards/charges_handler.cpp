@@ -12,9 +12,7 @@
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
-#include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
-#include "services/auction/cards/stripe_errors.h"
 #include "services/contract/fields.h"
 #include "services/contract/list_page.h"
 
@@ -38,30 +36,17 @@ std::vector<ChargeCards::Wanted> read_charges(const json& object) {
             if (!accounts.insert(account).second) {
                 throw invalid_field("account", "an earlier entry has the same account");
             }
-            charges.push_back({account, fields.at("amount").money().units});
+            ChargeCards::Wanted wanted{account, fields.at("amount").money().units};
+            const auto balance = fields.find("balance");
+            const std::int64_t seen = balance ? balance->money().units : wanted.units;
+            if (wanted.units > seen) throw invalid_field("amount", "amount is above balance");
+            if (wanted.units < seen) wanted.balance_units = seen;
+            charges.push_back(wanted);
         } catch (const HTTPError& error) {
             throw in_entry(entry_path("charges", charges.size()), error);
         }
     }
     return charges;
-}
-
-// Returns why a bill is left out when all cards are charged at once, or "" if it is included. This
-// adds to `obstacle` the cases that the desk can still charge one by one at the checkout: a card
-// that Stripe cannot find or that has failed before, and a debt that a refund may have reopened.
-std::string obstacle_in_batch(const Party& buyer, const SavedCard& card, std::string obstacle) {
-    if (card.state >= CardState::deleted) return obstacle;
-    const CardCharge* const last = last_charge(buyer);
-    if (last != nullptr && last->status == CardCharge::Status::failed) {
-        if (last->reason == charge_reason::above_consent) {
-            if (obstacle == last->reason) return "link_sent";
-        } else if (last->card == card.key && !is_code_of_house(last->reason)) {
-            return "failed_before";
-        }
-    }
-    if (card.state == CardState::unknown && obstacle.empty()) return charge_reason::card_unknown;
-    if (obstacle.empty() && has_standing_refund(buyer)) return "refunded";
-    return obstacle;
 }
 
 // Only the staff's lists have this member, and invoices do not: Stripe advises against telling a
@@ -180,13 +165,7 @@ class ChargeList {
             ++without_card_;
             return;
         }
-        std::string obstacle =
-            obstacle_in_batch(buyer, *card, obstacle_to_balance(sale, buyer, *book_, query_.mode));
-        // A bill above the consent would be sent too, as a request to pay.
-        const bool would_be_sent = obstacle.empty() || obstacle == charge_reason::above_consent;
-        if (would_be_sent && delivery_state(sale, buyer) == DeliveryState::unchosen) {
-            obstacle = "delivery_unchosen";
-        }
+        const std::string obstacle = obstacle_in_batch(sale, buyer, *book_, query_.mode);
         if (obstacle.empty()) sum_ += balance;
         if (!query_.page.contains(row_key(last_))) return;
         add_row(out, sale, buyer, [&](SaleObject& row, const json& person) {
@@ -194,6 +173,11 @@ class ChargeList {
             add_saved_card(row, "card", book_->accounts(), number, person);
             row.units("card_consent", agreed_units(sale, book_->accounts(), number));
             row.text_or_null("obstacle", obstacle);
+            const Units part = obstacle == "refunded"
+                                   ? chargeable_part(sale, buyer, *book_, query_.mode,
+                                                     balance - reopened_by_refunds(sale, buyer))
+                                   : agreed_part(sale, buyer, *book_, query_.mode);
+            if (part != 0) row.units("part", part);
             if (const CardCharge* const last = last_charge(buyer);
                 last != nullptr && last->card == card->key) {
                 add_decline_code(row, *last);

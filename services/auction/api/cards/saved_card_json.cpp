@@ -3,10 +3,12 @@
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/purchases.h"
 #include "services/auction/cards/stripe_amounts.h"
 #include "services/auction/cards/stripe_calls.h"
+#include "services/auction/cards/stripe_errors.h"
 #include "services/auction/json/account_fields.h"
 #include "services/contract/fields.h"
 
@@ -56,6 +58,38 @@ void add_held_order(JSONMembers& members, const AuctionBook& book, const Calling
                   line.number("quantity", one.quantity);
                   line.units("amount", one.amount);
               });
+}
+
+// Why this much of the buyer's balance would not be charged now; "" if it would.
+std::string obstacle_to_amount(const Sale& sale, const Party& buyer, const AuctionBook& book,
+                               CardMode mode, Units units) {
+    const Units balance = balance_of(sale, buyer);
+    if (!StripeAmounts(sale.details.currency).can_charge(units) ||
+        balance > limits::max_money_units) {
+        return charge_reason::card_amount;
+    }
+    const ChargeCards::Wanted wanted{account_named(buyer.bidder), static_cast<std::int64_t>(units),
+                                     static_cast<std::int64_t>(balance)};
+    return obstacle_to_charge(sale, book.accounts(), book.billing().cards(), wanted,
+                              mode == CardMode::live);
+}
+
+// Adds to `obstacle` the cases that the desk can still charge one by one at the checkout: a card
+// that Stripe cannot find or that has failed before, and a debt that a refund has reopened.
+std::string with_earlier_trouble(const Sale& sale, const Party& buyer, const SavedCard& card,
+                                 std::string obstacle) {
+    if (card.state >= CardState::deleted) return obstacle;
+    const CardCharge* const last = last_charge(buyer);
+    if (last != nullptr && last->status == CardCharge::Status::failed) {
+        if (last->reason == charge_reason::above_consent) {
+            if (obstacle == last->reason) return "link_sent";
+        } else if (last->card == card.key && !is_code_of_house(last->reason)) {
+            return "failed_before";
+        }
+    }
+    if (card.state == CardState::unknown && obstacle.empty()) return charge_reason::card_unknown;
+    if (obstacle.empty() && reopened_by_refunds(sale, buyer) > 0) return "refunded";
+    return obstacle;
 }
 
 }  // namespace
@@ -108,15 +142,40 @@ void add_charge(SaleObject& row, const CardCharge& charge) {
     if (charge.consent_us != 0) row.time("consent_time", charge.consent_us);
 }
 
-std::string obstacle_to_balance(const Sale& sale, const Party& buyer, const AuctionBook& book,
-                                CardMode mode) {
-    const Units balance = balance_of(sale, buyer);
-    const StripeAmounts amounts(sale.details.currency);
-    if (!amounts.can_charge(balance)) return charge_reason::card_amount;
-    const ChargeCards::Wanted wanted{account_named(buyer.bidder),
-                                     static_cast<std::int64_t>(balance)};
-    return obstacle_to_charge(sale, book.accounts(), book.billing().cards(), wanted,
-                              mode == CardMode::live);
+std::string obstacle_in_batch(const Sale& sale, const Party& buyer, const AuctionBook& book,
+                              CardMode mode) {
+    const SavedCard& card = *book.accounts().cards().find(account_named(buyer.bidder));
+    std::string obstacle = with_earlier_trouble(
+        sale, buyer, card, obstacle_to_amount(sale, buyer, book, mode, balance_of(sale, buyer)));
+    // A bill above the consent would be sent too, as a request to pay.
+    const bool would_be_sent = obstacle.empty() || obstacle == charge_reason::above_consent;
+    const bool is_unchosen = delivery_state(sale, buyer) == DeliveryState::unchosen;
+    return would_be_sent && is_unchosen ? "delivery_unchosen" : obstacle;
+}
+
+Units chargeable_part(const Sale& sale, const Party& buyer, const AuctionBook& book, CardMode mode,
+                      Units units) {
+    const bool is_possible = units > 0 && units < balance_of(sale, buyer) &&
+                             !is_bill_incomplete(delivery_state(sale, buyer)) &&
+                             obstacle_to_amount(sale, buyer, book, mode, units).empty();
+    return is_possible ? units : 0;
+}
+
+Units agreed_part(const Sale& sale, const Party& buyer, const AuctionBook& book, CardMode mode) {
+    const Units agreed = agreed_units(sale, book.accounts(), account_named(buyer.bidder));
+    return chargeable_part(sale, buyer, book, mode, agreed - charged_units(buyer));
+}
+
+void add_coming_charge(JSONMembers& members, const Sale& sale, const Party& buyer,
+                       const InvoiceContext& context) {
+    const AccountTable& accounts = context.book().accounts();
+    const AccountNumber number = account_named(buyer.bidder);
+    if (accounts.cards().find(number) == nullptr || sale.details.is_rehearsal ||
+        context.card_mode() == CardMode::off || balance_of(sale, buyer) <= 0 ||
+        !obstacle_in_batch(sale, buyer, context.book(), context.card_mode()).empty()) {
+        return;
+    }
+    add_saved_card(members, "will_be_charged", accounts, number, context.person_behind(buyer));
 }
 
 void add_charge_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
@@ -132,10 +191,17 @@ void add_charge_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
         invoice.units("card_consent", agreed);
     }
     if (context.card_mode() == CardMode::off || balance_of(sale, buyer) <= 0) return;
-    const std::string obstacle =
-        obstacle_to_balance(sale, buyer, context.book(), context.card_mode());
-    if (!obstacle.empty()) return invoice.text("charge_obstacle", obstacle);
-    invoice.text("charge_by", has_lines_of_desk(buyer) ? "operator" : "desk");
+    add_coming_charge(invoice, sale, buyer, context);
+    const char* const charger = has_lines_of_desk(buyer) ? "operator" : "desk";
+    const std::string obstacle = obstacle_to_amount(sale, buyer, context.book(),
+                                                    context.card_mode(), balance_of(sale, buyer));
+    if (obstacle.empty()) return invoice.text("charge_by", charger);
+    invoice.text("charge_obstacle", obstacle);
+    if (const Units part = agreed_part(sale, buyer, context.book(), context.card_mode())) {
+        SaleObject agreed(invoice.begin("agreed_part"), sale);
+        agreed.units("amount", part);
+        agreed.text("charge_by", charger);
+    }
 }
 
 void add_restore_state(JSONMembers& members, const CardTable& cards) {

@@ -37,9 +37,20 @@ void add_own_card(JSONMembers& members, const AuctionBook& book, const CallingAc
 
 void add_charge(SaleObject& row, const CardCharge& charge);
 
-// Why a charge of the buyer's whole balance would not be made now; "" if it would.
-std::string obstacle_to_balance(const Sale& sale, const Party& buyer, const AuctionBook& book,
-                                CardMode mode);
+// Why the bill is left out when all cards are charged at once; "" if it is included.
+// REQUIRES: the buyer has a saved card and an open balance
+std::string obstacle_in_batch(const Sale& sale, const Party& buyer, const AuctionBook& book,
+                              CardMode mode);
+
+// Returns `units` if the desk can charge that part of the buyer's balance now, and otherwise 0.
+Units chargeable_part(const Sale& sale, const Party& buyer, const AuctionBook& book, CardMode mode,
+                      Units units);
+// The same for the rest of the buyer's consent, if her balance exceeds that.
+Units agreed_part(const Sale& sale, const Party& buyer, const AuctionBook& book, CardMode mode);
+
+// Adds `will_be_charged`, the card that is charged if all cards are. REQUIRES: context.is_known()
+void add_coming_charge(JSONMembers& members, const Sale& sale, const Party& buyer,
+                       const InvoiceContext& context);
 
 // An invoice's members about the buyer's saved card and its charges. REQUIRES: context.is_known()
 void add_charge_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,

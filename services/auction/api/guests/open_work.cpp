@@ -7,13 +7,16 @@
 #include <vector>
 
 #include "services/auction/api/cards/card_json.h"
+#include "services/auction/api/invoices/parcel_addresses.h"
 #include "services/auction/api/invoices/sale_object.h"
+#include "services/auction/attachments/people.h"
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/persons/next_bidder.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/gifts.h"
+#include "services/auction/book/sums/lot_shares.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/contract/names.h"
 
@@ -89,6 +92,10 @@ void OpenWork::read_party(const Sale& sale, const Party& party) {
     const DeliveryState delivery = delivery_state(sale, party);
     if (delivery == DeliveryState::unchosen) unchosen_deliveries_.add(0);
     if (delivery == DeliveryState::needs_postage) missing_postage_.add(0);
+    if (delivery == DeliveryState::to_send && !party.delivery.address_key.empty() &&
+        has_moved_since_postage(sale, party, people_.of(account_named(party.bidder)))) {
+        changed_addresses_.add(0);
+    }
     if (delivery == DeliveryState::to_send && balance <= 0) unsent_parcels_.add(0);
     if (delivery == DeliveryState::none || delivery == DeliveryState::collect) {
         uncollected_.count += std::ssize(lots_to_hand_over(sale, party));
@@ -254,6 +261,7 @@ std::string OpenWork::finish(const AuctionBook& book, const Sale& sale, std::int
     add_offers(entries, book, sale, now_us);
     add_sum("delivery_unchosen", unchosen_deliveries_);
     add_sum("postage", missing_postage_);
+    add_sum("address_changed", changed_addresses_);
     add_sum("pending_charge", pending_charges_);
     add_sum("failed_charge", failed_charges_);
     add_sum("unpaid", unpaid_);

@@ -8,12 +8,15 @@
 
 namespace gavel::auction {
 
+class People;
+
 // Collects what the staff must still do in a sale. Each balance is computed from its lines, so the
 // parties of a large sale are read in several steps, between which the book can change.
 class OpenWork {
   public:
     // `only`: the holder whom the work must concern; 0: anybody.
-    explicit OpenWork(AccountNumber only) : only_(only) {}
+    // Borrows the people.
+    OpenWork(const People& people, AccountNumber only) : people_(people), only_(only) {}
 
     // Returns false when it has read all parties. The sale must have its ledger.
     bool read_more_parties(const Sale& sale);
@@ -41,6 +44,7 @@ class OpenWork {
     Sum found_payments(const AuctionBook& book, const Sale& sale) const;
     void add_unnamed_givers(std::string& out, const AuctionBook& book, const Sale& sale) const;
 
+    const People& people_;
     AccountNumber only_;
     PartyId last_read_;
     Sum unpaid_;
@@ -50,6 +54,7 @@ class OpenWork {
     Sum uncollected_;
     Sum unchosen_deliveries_;
     Sum missing_postage_;
+    Sum changed_addresses_;
     Sum unsent_parcels_;
     Sum unpaid_consignors_;
     Units waiting_gifts_ = 0;

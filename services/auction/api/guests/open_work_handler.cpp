@@ -10,8 +10,8 @@ namespace {
 
 class OpenWorkHandler : public JSONRequestHandler {
   public:
-    explicit OpenWorkHandler(AuctionHouse& house)
-        : JSONRequestHandler("auction_service"), house_(house) {
+    OpenWorkHandler(AuctionHouse& house, const People& people)
+        : JSONRequestHandler("auction_service"), house_(house), people_(people) {
         route("GET", "/sales/<sale_id>/open_work", internal(AnsweredBy::any_node),
               &OpenWorkHandler::read_open_work);
     }
@@ -35,7 +35,7 @@ class OpenWorkHandler : public JSONRequestHandler {
     }
 
     Task<Response> collect(SaleId id, AccountNumber only) {
-        OpenWork work(only);
+        OpenWork work(people_, only);
         while (true) {
             const LedgerRead read = co_await read_sale(house_, id);
             if (!work.read_more_parties(read.sale())) {
@@ -47,12 +47,13 @@ class OpenWorkHandler : public JSONRequestHandler {
     }
 
     AuctionHouse& house_;
+    const People& people_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> open_work_handler(AuctionHouse& house) {
-    return std::make_unique<OpenWorkHandler>(house);
+std::unique_ptr<JSONRequestHandler> open_work_handler(AuctionHouse& house, const People& people) {
+    return std::make_unique<OpenWorkHandler>(house, people);
 }
 
 }  // namespace gavel::auction

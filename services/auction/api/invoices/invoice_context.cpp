@@ -17,6 +17,11 @@ nlohmann::json InvoiceContext::person_behind(const Party& party) const {
     return account == 0 || !person_of_ ? nlohmann::json::object() : person_of_(account);
 }
 
+nlohmann::json InvoiceContext::present_person(const Party& party) const {
+    const AccountNumber holder = merged_into(party);
+    return person_behind({holder == 0 ? party.bidder : name_of_account(holder)});
+}
+
 std::string InvoiceContext::paddle_of(const Sale& sale, const Party& party) const {
     if (!is_known()) return "";
     // `sale` may be a copy made for an archived ledger. Such a copy lacks the guest list, so the
@@ -55,8 +60,8 @@ const InvoiceContext::OpenLots& InvoiceContext::open_lots(const Sale& sale,
 bool InvoiceContext::is_unpaid(const Sale& sale, AuctionId lot) const {
     const PartyId& buyer = sale.ledger.lots.at(lot).buyer;
     if (buyer.is_nobody()) return false;
-    if (!shares_.contains(lot)) shares_.merge(shares_of(sale, sale.ledger.party(buyer)));
-    return shares_[lot].owed > 0;
+    if (!shares_.contains(lot)) shares_.merge(lot_shares(sale, sale.ledger.party(buyer)));
+    return shares_[lot].paid_us == 0;
 }
 
 std::vector<std::string> InvoiceContext::house_warnings() const {

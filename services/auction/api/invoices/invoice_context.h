@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "services/auction/book/sums/lot_shares.h"
 #include "services/auction/book/sums/positions.h"
 
 namespace gavel::auction {
@@ -44,6 +45,9 @@ class InvoiceContext {
     const AuctionBook& book() const { return *book_; }
     CardMode card_mode() const { return card_mode_; }
     nlohmann::json person_behind(const Party& party) const;
+    // A merged account, which can remain a party of a past sale, is shown with its holder's
+    // details.
+    nlohmann::json present_person(const Party& party) const;
     std::string paddle_of(const Sale& sale, const Party& party) const;
     // The holder into which the party's account was merged; 0 if it was not merged.
     AccountNumber merged_into(const Party& party) const;

@@ -10,12 +10,17 @@
 #include "services/auction/api/invoices/document_json.h"
 #include "services/auction/api/invoices/gift_json.h"
 #include "services/auction/api/invoices/item_json.h"
+#include "services/auction/api/invoices/parcel_addresses.h"
 #include "services/auction/api/invoices/party_key.h"
 #include "services/auction/api/invoices/payment_list.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/sums/delivery.h"
+#include "services/auction/book/sums/gifts.h"
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/raised.h"
+#include "services/auction/book/sums/reductions.h"
+#include "services/auction/json/raised.h"
 #include "services/contract/person.h"
 
 namespace gavel::auction {
@@ -57,15 +62,17 @@ std::vector<std::string> document_warnings(const Party& party, const nlohmann::j
     return codes;
 }
 
-// A payment and its donation come from one command, so they have the same time.
+// Before format 35, a payment and its donation record no act, but they have the same time.
 void add_round_up(SaleObject& out, const Party& buyer) {
     const auto standing = std::find_if(buyer.payments.rbegin(), buyer.payments.rend(),
                                        [](const Payment& one) { return one.stands(); });
     if (standing == buyer.payments.rend()) return;
     const Payment& last = *standing;
     for (const InvoiceLine& line : buyer.free_lines) {
-        if (line.kind == LineKind::donation && line.order == 0 && line.added_us == last.time_us &&
-            line.units <= last.units) {
+        const bool is_of_act = last.act != 0
+                                   ? line.act == last.act
+                                   : line.added_us == last.time_us && line.units <= last.units;
+        if (line.kind == LineKind::donation && is_of_act) {
             return out.number("round_up_line", static_cast<std::int64_t>(line.id));
         }
     }
@@ -91,6 +98,17 @@ void add_buyer_notes(SaleObject& out, const Sale& sale, const Party& buyer,
     out.begin("warnings") += json_text(nlohmann::json(codes));
 }
 
+// True if refunds and discounts have left the house less of the lot's price than it owes the
+// consignor for it.
+bool is_refunded(const Sale& sale, AuctionId id) {
+    const LedgerLot& lot = sale.ledger.lots.at(id);
+    const Party& buyer = sale.ledger.party(lot.buyer);
+    if (std::ranges::count(buyer.free_lines, LineKind::discount, &InvoiceLine::kind) == 0)
+        return false;
+    const std::vector<InvoiceLine> lines = discounted_lines(sale, buyer);
+    return find_reduced(lines, {ReducedLine::Of::hammer, id})->units < passed_on(sale, lot);
+}
+
 // What the desk should know before a payout.
 void add_consignor_notes(SaleObject& out, const Sale& sale, const Party& consignor,
                          const nlohmann::json& person, const InvoiceContext& context) {
@@ -103,14 +121,12 @@ void add_consignor_notes(SaleObject& out, const Sale& sale, const Party& consign
     }
     std::vector<std::string> codes = document_warnings(consignor, person, context);
     if (!open.empty()) codes.emplace_back("open_lots");
-    if (std::any_of(consignor.consigned.begin(), consignor.consigned.end(),
-                    [&](AuctionId id) { return context.is_unpaid(sale, id); })) {
-        codes.emplace_back("unpaid_lots");
-    }
-    if (std::any_of(consignor.consigned.begin(), consignor.consigned.end(),
-                    [&](AuctionId id) { return is_disputed(sale, id, context); })) {
-        codes.emplace_back("disputed_lots");
-    }
+    const auto warn_of = [&](const char* code, const auto& is_affected) {
+        if (std::ranges::any_of(consignor.consigned, is_affected)) codes.emplace_back(code);
+    };
+    warn_of("unpaid_lots", [&](AuctionId id) { return context.is_unpaid(sale, id); });
+    warn_of("disputed_lots", [&](AuctionId id) { return is_disputed(sale, id, context); });
+    warn_of("refunded_lots", [&](AuctionId id) { return is_refunded(sale, id); });
     out.begin("warnings") += json_text(nlohmann::json(codes));
 }
 
@@ -138,14 +154,8 @@ void add_lot_proceeds(SaleObject& out, const Sale& sale, AuctionId id) {
               is_free ? 0 : commission_on(lot.price_units, tiers, sale.details.fees, step));
 }
 
-// A merged account, which can remain a party of a past sale, is shown with its holder's name.
-nlohmann::json present_person(const Party& party, const InvoiceContext& context) {
-    const AccountNumber holder = context.merged_into(party);
-    return context.person_behind({holder == 0 ? party.bidder : name_of_account(holder)});
-}
-
 std::string present_name(const Party& party, const InvoiceContext& context) {
-    return text_member(present_person(party, context), "name");
+    return text_member(context.present_person(party), "name");
 }
 
 void add_parcel_lots(SaleObject& out, const Sale& sale, const std::set<AuctionId>& lots) {
@@ -161,12 +171,14 @@ void add_delivery(SaleObject& invoice, const Sale& sale, const Party& buyer,
     if (state == DeliveryState::none) return;
     constexpr std::array methods = {"", "collect", "deliver"};
     const Delivery& delivery = buyer.delivery;
-    const nlohmann::json person = present_person(buyer, context);
+    const nlohmann::json person = context.present_person(buyer);
     SaleObject out(invoice.begin("delivery"), sale);
     out.text("state", to_string(state));
     out.text_or_null("method", methods.at(static_cast<std::size_t>(delivery.method)));
     out.text_or_null("name", text_member(person, "name"));
     out.text_or_null("address", text_member(person, "address"));
+    out.text_or_null("postage_address", parcel_address(person, delivery.address_key));
+    if (has_moved_since_postage(sale, buyer, person)) out.flag("address_changed", true);
     if (state == DeliveryState::to_send || !delivery.postage_lines.empty()) {
         out.units("postage", postage_of(buyer));
     } else {
@@ -177,12 +189,30 @@ void add_delivery(SaleObject& invoice, const Sale& sale, const Party& buyer,
     });
     if (line != buyer.free_lines.end()) out.percent("tax_percent", line->tax);
     add_parcel_lots(out, sale, lots_to_hand_over(sale, buyer));
-    out.list("parcels", delivery.parcels, [&sale](SaleObject& row, const Parcel& parcel) {
+    out.list("parcels", delivery.parcels, [&](SaleObject& row, const Parcel& parcel) {
         row.text("id", std::to_string(parcel.id));
         row.time("sent_at", parcel.time_us);
         row.text_or_null("tracking", parcel.tracking);
+        row.text_or_null("sent_to", parcel_address(person, parcel.address_key));
         add_parcel_lots(row, sale, parcel.lots);
     });
+}
+
+// `unbilled` is the part that is on no bill yet, and so in none of the report's other sums.
+void add_report_raised(SaleObject& report, const Sale& sale, const AuctionBook& book) {
+    SaleObject out(report.begin("raised"), sale);
+    add_raised(out, raised_in(book, sale).value_or(Raised()), sale.details.currency);
+    out.units("unbilled", raised_by_open_lots(book, sale) + waiting_pledges(sale));
+    const auto is_sold = [](const auto& lot) { return lot.second.price_units != 0; };
+    const auto has_given = [](const auto& entry) {
+        const Party& buyer = entry.second;
+        return std::ranges::any_of(buyer.free_lines, [&buyer](const InvoiceLine& line) {
+            return (line.kind == LineKind::gift || line.kind == LineKind::donation) &&
+                   line.units > reduction_of(buyer, line);
+        });
+    };
+    out.number("sold_lots", std::ranges::count_if(sale.ledger.lots, is_sold));
+    out.number("givers", std::ranges::count_if(sale.ledger.parties, has_given));
 }
 
 // Pages are ordered by id, because the number of a lot can change.
@@ -232,7 +262,7 @@ void append_invoice(std::string& out, const Sale& sale, const Party& buyer,
             line.time("collected_at", lot.collected_us);
         }
     });
-    invoice.payments("payments", buyer.payments,
+    invoice.payments("payments", buyer, Side::buyer,
                      context.is_known() ? &context.book().billing().cards() : nullptr);
     if (context.is_known()) add_card_notes(invoice, sale, buyer, context);
     if (context.is_known()) add_charge_notes(invoice, sale, buyer, person, context);
@@ -264,9 +294,10 @@ void append_statement(std::string& out, const Sale& sale, const Party& consignor
                        row.flag("sold", sale.ledger.lots.at(id).price_units != 0);
                        if (context.is_known()) row.flag("unpaid", context.is_unpaid(sale, id));
                        if (is_disputed(sale, id, context)) row.flag("disputed", true);
+                       if (is_refunded(sale, id)) row.flag("refunded", true);
                    });
     statement.lines({consignor.fee_lines, position.taxes}, [](SaleObject&, const InvoiceLine&) {});
-    statement.payments("payouts", consignor.payouts);
+    statement.payments("payouts", consignor, Side::consignor);
     add_documents(statement, sale, consignor, Side::consignor, person);
     if (context.is_known()) add_consignor_notes(statement, sale, consignor, person, context);
 }
@@ -296,6 +327,7 @@ void append_report(std::string& out, const Sale& sale, const InvoiceContext& con
     report.units("income", sums.income);
     report.units("net_income", sums.net_income());
     report.units("whole_income", sums.whole_income());
+    if (context.is_known()) add_report_raised(report, sale, context.book());
     report.begin("warnings") += json_text(nlohmann::json(context.house_warnings()));
     if (detail == Detail::all) add_sold_lots(report, sale, context, page);
     report.taxes(sums.taxes);

@@ -121,7 +121,9 @@ void write_item_price(ItemWriter& out, const char* name, const Item& item) {
     const ItemDetails& details = item.details;
     if (details.is_appeal()) return;
     out.units(name, details.price);
-    if (details.tax != 0) out.units_with_tax("price_with_tax", details.price, details.tax);
+    if (details.tax == 0) return;
+    out.units_with_tax("price_with_tax", details.price,
+                       details.price_includes_tax ? 0 : details.tax);
 }
 
 void write_item_seats(ItemWriter& out, const char* name, const Item& item) {
@@ -183,6 +185,8 @@ constexpr std::array all_item_fields{
     clearable<&ItemDetails::value, &SetItem::value, read_units_or_zero, &ItemWriter::units>(
         "value"),
     clearable<&ItemDetails::tax, &SetItem::tax, read_percent, &ItemWriter::percent>("tax_percent"),
+    clearable<&ItemDetails::price_includes_tax, &SetItem::price_includes_tax, &Field::flag,
+              &ItemWriter::flag>("price_includes_tax"),
     clearable<&ItemDetails::description, &SetItem::description, read_item_description,
               &ItemWriter::text>("description"),
     clearable<&ItemDetails::image, &SetItem::image, read_image_hash, &ItemWriter::image>("image"),
@@ -308,6 +312,7 @@ void append_order(std::string& out, const Sale& sale, OrderId id) {
     if (!order.paddle.empty()) members.text("paddle", order.paddle);
     members.number("quantity", order.standing_quantity());
     members.units("amount", order.standing_amount());
+    if (order.included_rate != 0) members.flag("price_includes_tax", true);
     const auto item = sale.items.find(order.item);
     if (item != sale.items.end() && item->second.details.admits) {
         members.number("seats", order.standing_seats());

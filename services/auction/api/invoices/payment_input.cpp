@@ -2,9 +2,11 @@
 
 #include <optional>
 
+#include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/http/invalid_field.h"
 #include "common/zones/time_zone.h"
+#include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/names.h"
 
@@ -63,10 +65,23 @@ void read_undo(const Fields& fields, RecordPayment& payment) {
     payment.is_undo = undo && undo->flag();
     if (!payment.is_undo) return;
     for (const char* const name : {"advance", "reduce_price", "line", "auction_id", "provider_id",
-                                   "received_on", "donation", "other_invoices"}) {
+                                   "received_on", "donation", "other_invoices", "collected"}) {
         if (const auto other = fields.find(name)) {
             throw other->refusal("an undo only takes an entry back: leave out " + other->name);
         }
+    }
+}
+
+void read_hand_over(const Fields& fields, RecordPayment& payment) {
+    const auto lots = fields.find("collected");
+    if (!lots) return;
+    if (payment.is_payout) throw lots->refusal("collected is allowed only on a buyer's invoice");
+    const std::string rule = "collected must be a list of at most " +
+                             std::to_string(limits::max_marked_auctions) + " ids of lots";
+    for (const nlohmann::json& lot : lots->list(0, limits::max_marked_auctions, rule)) {
+        const auto id = parse_id(lot.is_string() ? lot.get<std::string>() : json_text(lot));
+        if (!id) throw lots->refusal(rule);
+        payment.collected.insert(*id);
     }
 }
 

@@ -19,6 +19,9 @@ void read_provider_fields(const Fields& fields, const Currency& currency, Record
 // Reads `undo`, which a payout can have too.
 void read_undo(const Fields& fields, RecordPayment& payment);
 
+// Reads `collected`, which a refund can have too.
+void read_hand_over(const Fields& fields, RecordPayment& payment);
+
 // Reads `received_on`, a day in `zone`.
 void read_received_day(const Fields& fields, const std::string& zone, std::int64_t unix_us,
                        RecordPayment& payment);

@@ -38,10 +38,7 @@ struct PaymentEntry {
     bool is_payout = false;
     const Payment* undone = nullptr;  // of an undo: the entry that it takes back
 
-    const char* kind() const {
-        if (is_payout) return "payout";
-        return payment->counts_as_income() ? "payment" : "refund";
-    }
+    Side side() const { return is_payout ? Side::consignor : Side::buyer; }
     // Nothing unless the method is `card`.
     std::optional<CardChannel> channel() const {
         if (payment->method != PaymentMethod::card) return std::nullopt;
@@ -76,12 +73,16 @@ struct PaymentSum {
 };
 
 void add_payment_entries(std::vector<PaymentEntry>& all, const Party& party, bool are_payouts) {
+    const Side side = are_payouts ? Side::consignor : Side::buyer;
     std::vector<const Payment*> undone;  // whose undos are still to come, the newest first
-    for (const Payment& payment : are_payouts ? party.payouts : party.payments) {
+    for (const Payment& payment : party.entries(side)) {
         all.push_back({&party, &payment, are_payouts});
         if (payment.standing == Payment::Standing::undone) undone.insert(undone.begin(), &payment);
         if (payment.standing != Payment::Standing::undo) continue;
-        const auto entry = std::ranges::find_if(undone, [&payment](const Payment* one) {
+        // Before format 35, an undo took back the newest entry with its amount and method.
+        const auto entry = std::ranges::find_if(undone, [&](const Payment* one) {
+            const auto position = static_cast<std::size_t>(one - party.entries(side).data());
+            if (payment.undoes != 0) return party.id_of_entry(side, position) == payment.undoes;
             return one->units == -payment.units && one->method == payment.method;
         });
         if (entry == undone.end()) continue;
@@ -150,6 +151,7 @@ Response answer_with_payments(const JSONRequest& request, const Sale& sale,
             const Party& party = *entry.party;
             const Payment& payment = *entry.payment;
             const std::string& id = payment.provider_id;
+            row.standing(party, entry.side(), payment);
             row.time("time", payment.time_us);
             row.units("amount", entry.is_payout ? -payment.units : payment.units);
             add_channel(row, entry.channel());
@@ -227,8 +229,7 @@ Response list_of_payments(const JSONRequest& request, const Sale& sale,
     });
     const auto add_more = [&context](SaleObject& row, const PaymentEntry& entry) {
         const Payment& payment = *entry.payment;
-        row.text("kind", entry.kind());
-        row.standing(payment);
+        row.text("kind", payment.kind(entry.side()));
         row.text("method", payment_methods.at(static_cast<std::size_t>(payment.method)));
         if (!payment.received_on.empty()) row.text("received_on", payment.received_on);
         add_clerk(row, entry.clerk(context), context);

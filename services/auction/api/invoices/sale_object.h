@@ -101,22 +101,31 @@ class SaleObject : public JSONObject {
                 out.text("item_id", std::to_string(order.item));
                 if (line.kind == LineKind::item) {
                     out.number("quantity", order.quantity);
-                    out.units("unit_price", order.amount / order.quantity);
+                    const std::int64_t price = order.amount / order.quantity;
+                    // The line of an exempt buyer lacks the tax that the price includes.
+                    const Percent waived = line.included_tax ? 0 : order.included_rate;
+                    out.units(
+                        "unit_price",
+                        price - tax_in(price, waived, out.sale_.details.currency.smallest_units()));
                 }
             }
             if (line.reduces.names_line()) append_reduced_line(out.begin("reduces"), line.reduces);
             out.units("amount", line.units);
+            if (line.included_tax) out.units("amount_with_tax", line.priced_units());
             out.percent("tax_percent", line.tax);
         });
         taxes(charges.taxes);
     }
-    void standing(const Payment& payment) {
+    // The id of an entry, and whether it stands.
+    void standing(const Party& of_party, Side side, const Payment& payment) {
+        const auto position = static_cast<std::size_t>(&payment - of_party.entries(side).data());
+        text("id", std::to_string(of_party.id_of_entry(side, position)));
         if (payment.standing == Payment::Standing::undo) flag("undo", true);
         if (payment.standing == Payment::Standing::undone) flag("undone", true);
     }
-    void payments(std::string_view name, const std::vector<Payment>& all,
+    void payments(std::string_view name, const Party& of_party, Side side,
                   const CardTable* cards = nullptr) {
-        list(name, all, [cards](SaleObject& out, const Payment& payment) {
+        list(name, of_party.entries(side), [&](SaleObject& out, const Payment& payment) {
             out.units("amount", payment.units);
             out.text("method", payment_methods.at(static_cast<std::size_t>(payment.method)));
             out.time("time", payment.time_us);
@@ -124,7 +133,7 @@ class SaleObject : public JSONObject {
             out.text_or_null("by", payment.by);
             if (payment.order != 0) out.text("order_id", std::to_string(payment.order));
             if (payment.is_advance) out.flag("advance", true);
-            out.standing(payment);
+            out.standing(of_party, side, payment);
             if (!payment.provider_id.empty()) out.text("provider_id", payment.provider_id);
             if (cards != nullptr && cards->card_payment(payment.provider_id) != nullptr) {
                 out.units("refundable", cards->refundable_units(payment.provider_id));

@@ -55,18 +55,22 @@ json purchase_facts(const Sale& sale, const MailedBills& bills, std::uint64_t or
             {"is_gift", std::ranges::all_of(lines, is_gift)}};
 }
 
-// Null if the desk has undone the refund.
-json refund_facts(const Sale& sale, const MailedBills& bills, Money amount) {
-    const auto is_refund = [amount](const Payment& one) {
-        return one.stands() && one.units == -amount.units;
-    };
-    bool stands = false;
+// Null if the desk has undone the refund before it was mailed. A notice from before format 35 has
+// only the refund's amount, and not its id.
+json refund_facts(const Sale& sale, const MailedBills& bills, const Notice& notice) {
+    bool is_due = notice.kind == Notice::Kind::refund_corrected;
     std::int64_t seats = 0;
     for (const Party* const bill : bills) {
-        stands = stands || std::ranges::any_of(bill->payments, is_refund);
+        for (std::size_t i = 0; i < bill->payments.size(); ++i) {
+            const Payment& one = bill->payments[i];
+            const bool is_meant = notice.number != 0
+                                      ? bill->id_of_entry(Side::buyer, i) == notice.number
+                                      : one.units == -notice.amount.units;
+            is_due = is_due || (is_meant && one.stands());
+        }
         seats += seats_on_lines(sale, bill->free_lines);
     }
-    return stands ? json{{"seats", seats}} : json();
+    return is_due ? json{{"seats", seats}} : json();
 }
 
 // Null if the book no longer keeps the text. If two recipients were merged while their mails
@@ -94,9 +98,10 @@ json facts_for_mail(const AuctionBook& book, const Sale& sale, const Notice& not
     for (const AccountNumber number : book.accounts().numbers_of(account_named(notice.recipient))) {
         bills.push_back(&sale.ledger.party({number}));
     }
-    return notice.kind == Notice::Kind::tickets_refunded
-               ? refund_facts(sale, bills, notice.amount)
-               : purchase_facts(sale, bills, notice.number);
+    const bool is_about_refund = notice.kind == Notice::Kind::tickets_refunded ||
+                                 notice.kind == Notice::Kind::refund_corrected;
+    return is_about_refund ? refund_facts(sale, bills, notice)
+                           : purchase_facts(sale, bills, notice.number);
 }
 
 class MailFactsHandler : public JSONRequestHandler {

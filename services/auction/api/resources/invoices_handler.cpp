@@ -12,9 +12,11 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/cards/card_json.h"
 #include "services/auction/api/cards/card_requests.h"
+#include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/invoices/gift_json.h"
 #include "services/auction/api/invoices/invoice_json.h"
+#include "services/auction/api/invoices/parcel_addresses.h"
 #include "services/auction/api/invoices/party_key.h"
 #include "services/auction/api/invoices/payment_codes.h"
 #include "services/auction/api/invoices/payment_input.h"
@@ -126,6 +128,8 @@ class InvoicesHandler : public JSONRequestHandler {
               &InvoicesHandler::read_report);
         route("GET", "/sales/<sale_id>/payments", internal(AnsweredBy::any_node),
               &InvoicesHandler::list_payments);
+        route("POST", "/sales/<sale_id>/payments/<payment_id>/undo", internal(AnsweredBy::leader),
+              &InvoicesHandler::undo_act);
         route("GET", "/me/invoices", internal(AnsweredBy::any_node), &InvoicesHandler::list_own);
         route("GET", "/invoice_numbers", internal(AnsweredBy::any_node),
               &InvoicesHandler::read_numbers);
@@ -294,6 +298,7 @@ class InvoicesHandler : public JSONRequestHandler {
             if (book().rules_version() >= Command::rules_with_allocated_payments) {
                 out.flag("extended_payments", true);
             }
+            if (book().rules_version() >= Command::rules_with_acts) out.flag("has_acts", true);
         });
     }
 
@@ -308,6 +313,8 @@ class InvoicesHandler : public JSONRequestHandler {
                              sale.details.currency);
                 const DeliveryState state = delivery_state(sale, buyer);
                 if (state != DeliveryState::none) out.text("delivery", to_string(state));
+                const InvoiceContext context = invoice_context(bidder);
+                add_coming_charge(out, sale, buyer, context);
             });
         }
         Response response = answer(Which, sale.id, bidder, 200);
@@ -507,8 +514,19 @@ class InvoicesHandler : public JSONRequestHandler {
         submitter_.submit(request, with_owner_of_line(request, payment), render, respond);
     }
 
+    // Submits an action that prices or sends a parcel, together with the key of its address.
+    template <class Step>
+    Task<Response> submit_with_address(JSONRequest request, Step step) {
+        require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
+        step.address_key =
+            co_await keep_parcel_address(&house_, &people_, account_named(step.party));
+        Task<Response> submitted = response_of(
+            [&](const Responder& respond) { submit(request, invoice_paper, step, respond); });
+        co_return co_await submitted;
+    }
+
     template <const Paper& Which>
-    void add_line(const JSONRequest& request, const Responder& respond) {
+    Task<Response> add_line(const JSONRequest& request) {
         const std::string party = party_in(request);
         const Fields fields(request.object());
         const auto tax = fields.find("tax_percent");
@@ -543,7 +561,12 @@ class InvoicesHandler : public JSONRequestHandler {
         add.text = read_invoice_text(fields, "text");
         add.has_no_rate = kind == LineKind::discount && !tax && !names_line &&
                           house_.rules_version() >= Command::rules_with_gift_receipts;
-        submit(request, Which, add, respond);
+        const Sale& sale = sale_in(request);
+        if (kind == LineKind::shipping && is_active_staff(caller_of(request)) &&
+            is_parcel_due(delivery_state(sale, sale.ledger.party(PartyId::of(party))))) {
+            return submit_with_address(request, add);
+        }
+        return response_of([&](const Responder& respond) { submit(request, Which, add, respond); });
     }
 
     template <const Paper& Which>
@@ -630,7 +653,23 @@ class InvoicesHandler : public JSONRequestHandler {
             return is_name ? *exact : redirected(request, party_named(request, text));
         };
         read_joint_parts(fields, find_buyer, payment);
+        read_hand_over(fields, payment);
         submit_payment(request, IsPayout ? statement_paper : invoice_paper, payment, respond);
+    }
+
+    // The response has the invoice or statement on which the entry stands.
+    void undo_act(const JSONRequest& request, const Responder& respond) {
+        require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
+        const Sale& sale = sale_in(request);
+        const PaymentId id = parse_id(request.path_parameter("payment_id")).value_or(0);
+        const auto place = sale.ledger.find_entry(id);
+        if (!place) throw HTTPError(404, no_payment_message);
+        const auto render = [this, sale_id = sale.id, side = place->side,
+                             bidder = place->party->bidder](const Outcome& outcome) {
+            return answer_to_write(side == Side::buyer ? invoice_paper : statement_paper, sale_id,
+                                   bidder, outcome);
+        };
+        submitter_.submit(request, UndoPayment{sale.id, id, place->side}, render, respond);
     }
 
     void set_exemption(const JSONRequest& request, const Responder& respond) {
@@ -675,20 +714,20 @@ class InvoicesHandler : public JSONRequestHandler {
         submit(request, invoice_paper, ChangeDelivery{sale_in(request).id, party, step}, respond);
     }
 
-    void set_postage(const JSONRequest& request, const Responder& respond) {
+    Task<Response> set_postage(const JSONRequest& request) {
         const std::string party = party_in(request);
         const Fields fields(request.object());
         ChangeDelivery change{sale_in(request).id, party, ChangeDelivery::Step::set_postage,
                               read_units_or_zero(fields.at("amount"))};
         if (const auto tax = fields.find("tax_percent")) change.tax = read_percent(*tax);
-        submit(request, invoice_paper, change, respond);
+        return submit_with_address(request, change);
     }
 
-    void send_parcel(const JSONRequest& request, const Responder& respond) {
+    Task<Response> send_parcel(const JSONRequest& request) {
         const std::string party = party_in(request);
         ChangeDelivery change{sale_in(request).id, party, ChangeDelivery::Step::send};
         change.tracking = read_invoice_text(Fields(request.object()), "tracking");
-        submit(request, invoice_paper, change, respond);
+        return submit_with_address(request, change);
     }
 
     // ---- Cards ----------------------------------------------------------------------------------

@@ -4,6 +4,7 @@
 #include "common/http/invalid_field.h"
 #include "common/zones/time_zone.h"
 #include "services/auction/api/answers.h"
+#include "services/auction/api/house_tasks.h"
 #include "services/auction/api/object_response.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/decisions/restores.h"
@@ -52,7 +53,8 @@ class SalesHandler : public JSONRequestHandler {
     }
 
   private:
-    const SaleTable& sales() const { return submitter_.house().live().book().sales(); }
+    const AuctionBook& book() const { return submitter_.house().live().book(); }
+    const SaleTable& sales() const { return book().sales(); }
 
     void create_sale(const JSONRequest& request, const Responder& respond) {
         CreateSale create = read_new_sale(request.object());
@@ -73,28 +75,34 @@ class SalesHandler : public JSONRequestHandler {
     }
 
     Response list_sales(const JSONRequest& request) {
-        const SaleView view{sales(), SaleExtent::in_list, is_by_staff(request),
+        const SaleView view{book(), SaleExtent::in_list, is_by_staff(request),
                             courier_.takes_saved_cards()};
         ListPage page(request);
         std::vector<const Sale*> all;
         for (const auto& [id, sale] : sales().all()) all.push_back(&sale);
         const auto key_of = [](const Sale* sale) { return list_key(sale->id); };
         const std::vector<const Sale*> selected = page.select(std::move(all), key_of);
-        const AuctionBook& book = submitter_.house().live().book();
         return page.answer(written_object([&](JSONObject& out) {
             {
                 JSONList list = out.list("sales");
                 for (const Sale* const sale : selected) append_sale(list.next(), *sale, view);
             }
-            if (waits_for_operator(book)) out.flag("restore_waiting", true);
-            out.flag("has_lots_without_sale", book.has_lots_without_sale());
+            if (waits_for_operator(book())) out.flag("restore_waiting", true);
+            out.flag("has_lots_without_sale", book().has_lots_without_sale());
         }));
     }
 
-    Response get_sale(const JSONRequest& request) {
+    // A ledger that was archived before format 35 must be read for `raised`. If that fails, the
+    // response only lacks this member.
+    Task<Response> get_sale(JSONRequest request) {
         const bool wants_ids = request.query_number("lot_ids", 1).value_or(0) == 1;
-        return sale_answer(sale_id_of(request), 200, is_by_staff(request),
-                           wants_ids ? SaleExtent::with_lot_ids : SaleExtent::whole);
+        const SaleId id = sale_id_of(request);
+        const Sale* const sale = sales().find(id);
+        if (sale != nullptr && sale->has_archived_ledger() && !sale->archived_ledger.raised) {
+            co_await read_sale(submitter_.house(), id);
+        }
+        co_return sale_answer(id, 200, is_by_staff(request),
+                              wants_ids ? SaleExtent::with_lot_ids : SaleExtent::whole);
     }
 
     void choose_screen(const JSONRequest& request, const Responder& respond) {
@@ -159,7 +167,8 @@ class SalesHandler : public JSONRequestHandler {
                          SaleExtent extent = SaleExtent::whole) const {
         const Sale* const sale = sales().find(id);
         if (sale == nullptr) return JSONResponse::error(404, no_sale_message);
-        const SaleView view{sales(), extent, is_for_staff, courier_.takes_saved_cards()};
+        const SaleView view{book(), extent, is_for_staff, courier_.takes_saved_cards(),
+                            submitter_.house().ledgers().in_memory().find(id)};
         return object_response(
             status, [&](JSONObject& out) { append_sale(out.begin("sale"), *sale, view); });
     }

@@ -126,6 +126,13 @@ class SettingsHandler : public JSONRequestHandler {
                             {"kind", static_cast<int>(queued.kind)},
                             {"accounts", queued.accounts}});
             if (!queued.provider_id.empty()) list.back()["provider_id"] = queued.provider_id;
+            if (const auto& entry = queued.undone) {
+                list.back()["undone"] = {{"id", entry->id},
+                                         {"kind", entry->kind},
+                                         {"method", entry->method},
+                                         {"time_us", entry->time_us},
+                                         {"by", entry->by}};
+            }
             for (const InvoiceMessage& invoice : queued.invoices) {
                 list.back()["invoices"].push_back({{"sale_id", queued.sale_id},
                                                    {"buyer", invoice.buyer},

@@ -135,7 +135,8 @@ struct ConsentToCharges {
 struct ChargeCards {
     struct Wanted {
         AccountNumber account = 0;
-        std::int64_t units = 0;  // the balance that the caller has seen
+        std::int64_t units = 0;
+        std::int64_t balance_units = 0;  // that the caller has seen; 0: it is `units`
         bool operator==(const Wanted&) const = default;
     };
     SaleId sale_id = 0;

@@ -33,6 +33,7 @@ struct SetItem {
     std::optional<bool> is_available_after_close = {};
     std::optional<std::int64_t> seats = {};
     bool is_free = false;  // a `price` of 0 makes it a free ticket, and not an appeal
+    std::optional<bool> price_includes_tax = {};
     bool operator==(const SetItem&) const = default;
 };
 

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,8 +23,9 @@ struct AddInvoiceLine {
     Side side = Side::buyer;  // a consignor gets only charges
     // The rest is for discounts.
     ReducedLine reduces = {};
-    bool is_in_full = false;   // ignores `amount`: the full cost of the line or returned units
-    bool has_no_rate = false;  // `tax` is not used; set by the log's owner from format 22 on
+    bool is_in_full = false;       // ignores `amount`: the full cost of the line or returned units
+    bool has_no_rate = false;      // `tax` is not used; set by the log's owner from format 22 on
+    std::string address_key = {};  // of shipping, as in ChangeDelivery
     bool operator==(const AddInvoiceLine&) const = default;
 };
 
@@ -71,7 +73,16 @@ struct RecordPayment {
     std::vector<OtherInvoice> others = {};
     // It takes back the desk's newest standing entry with this method and the opposite amount.
     bool is_undo = false;
+    std::set<AuctionId> collected = {};  // lots on these invoices that the desk hands over
     bool operator==(const RecordPayment&) const = default;
+};
+
+// Takes back the act to which this entry belongs (billing/invoices/undoing.h).
+struct UndoPayment {
+    SaleId sale_id = 0;
+    PaymentId payment = 0;
+    Side side = Side::buyer;  // of the entry; it decides who has the right to the action
+    bool operator==(const UndoPayment&) const = default;
 };
 
 // Values that are absent stay.
@@ -94,6 +105,9 @@ struct ChangeDelivery {
     std::int64_t postage_units = 0;  // of the whole parcel, so it replaces an earlier postage
     Percent tax = 0;                 // on the postage
     std::string tracking = {};
+    // Of the buyer's present address, as in Delivery. The log's owner sets it for the last two
+    // steps.
+    std::string address_key = {};
 
     // The buyer may take this step herself.
     bool is_choice() const { return step == Step::collect || step == Step::deliver; }

@@ -61,7 +61,12 @@ void note_lot(Ledger& ledger, const Auction& auction, const AccountTable& accoun
     if (now.buyer != lot.buyer || now.price_units != lot.price_units) {
         now.marked_units = now.marked_us = 0;
     }
-    if (now.buyer != lot.buyer) now.collected_us = 0;
+    if (now.buyer != lot.buyer) {
+        now.collected_us = now.joined_us = 0;
+        now.collected_act = 0;
+        const bool is_dated = rules_version >= Command::rules_with_one_allocation;
+        now.awarded_us = is_dated && lot.ended_us != 0 ? now_us : 0;
+    }
     if (!lot.buyer.is_nobody() && !mutated("invoices_keep_lost_lots")) {
         ledger.change(ledger.party(lot.buyer).bidder, index).bought.erase(auction.id);
     }

@@ -41,6 +41,9 @@ struct BillingContext {
     bool has_saved_cards() const { return rules_version >= Command::rules_with_saved_cards; }
     bool has_card_states() const { return rules_version >= Command::rules_with_card_states; }
     bool has_bill_marks() const { return rules_version >= Command::rules_with_bill_marks; }
+    bool has_acts() const { return rules_version >= Command::rules_with_acts; }
+    // The value of Payment::act for this entry.
+    std::uint64_t act() const { return has_acts() ? index : 0; }
     // The key of this entry's call to the provider. It includes the time, because after a
     // restore the same index can belong to another entry.
     std::string intention_key() const {

@@ -43,13 +43,26 @@ std::string text_of_discount(const Ledger& ledger, const InvoiceLine& line, std:
     return label.lot_number + ". " + label.title;
 }
 
+// Sets the amount of a discount in the terms of its line's price. REQUIRES: the line is on the
+// bill, and has that much left
+void set_priced_amount(InvoiceLine& discount, std::int64_t amount, const Sale& sale,
+                       const Party& buyer) {
+    discount.units = -amount;
+    const InvoiceLine* const line = find_reduced(buyer.free_lines, discount.reduces);
+    if (line == nullptr || !line->included_tax) return;
+    const std::int64_t tax = tax_of_discount(after_reductions(buyer, *line), amount,
+                                             sale.details.currency.smallest_units());
+    discount.units += tax;
+    discount.included_tax = -tax;
+}
+
 // Returns one discount for the whole remaining cost of the line, or of the given quantity of it.
 Discounts discount_in_full(const Sale& sale, const Party& buyer, ReducedLine reduced) {
     const Charges position = taxed_position(sale, buyer);
     const InvoiceLine* const line = find_reduced(position.lines, reduced);
     if (line == nullptr) return {OutcomeCode::no_such_line};
     Discounts discounts;
-    std::int64_t most = line->units - reduction_of(buyer, *line);
+    std::int64_t most = after_reductions(buyer, *line).priced_units();
     const Order* const order =
         line->kind == LineKind::item ? &sale.ledger.order(line->order) : nullptr;
     std::int64_t returnable = order == nullptr ? 0 : order->quantity;
@@ -66,16 +79,16 @@ Discounts discount_in_full(const Sale& sale, const Party& buyer, ReducedLine red
         most = std::min(most, order->amount / order->quantity * reduced.quantity);
     }
     discounts.lines.push_back({.kind = LineKind::discount,
-                               .units = -most,
                                .tax = line->tax,
                                .text = text_of_discount(sale.ledger, *line, reduced.quantity),
                                .reduces = reduced});
+    set_priced_amount(discounts.lines.back(), most, sale, buyer);
     return discounts;
 }
 
 // The line of a free ticket has no amount either, but must stay.
 bool has_no_effect(const InvoiceLine& line) {
-    return line.units == 0 && line.reduces.quantity == 0 && line.order == 0;
+    return line.priced_units() == 0 && line.reduces.quantity == 0 && line.order == 0;
 }
 
 // Adds `share` to an existing discount on the whole bill with the same tax rate, or as a new line
@@ -130,6 +143,28 @@ void fit_discounts_to_rates(const Sale& sale, Party& buyer) {
     }
     std::erase_if(buyer.free_lines,
                   [](const InvoiceLine& line) { return is_for_bill(line) && line.units == 0; });
+}
+
+// Lowers the discount, which is the largest possible one, so that it saves the buyer `gross`.
+// Returns false if it is too small for that. REQUIRES: its line's price includes tax
+bool fit_to_refund(InvoiceLine& discount, std::int64_t gross, const Sale& sale,
+                   const Party& buyer) {
+    if (buyer.is_exempt) {
+        // She has paid no tax, but owes it if the exemption is revoked.
+        const std::int64_t most = -discount.units;
+        if (gross >= most) return gross == most;
+        const Units tax = tax_on(gross, discount.tax, sale.details.currency.smallest_units());
+        discount.units = -gross;
+        discount.included_tax =
+            std::max(static_cast<std::int64_t>(-tax), discount.included_tax.value_or(0));
+        return true;
+    }
+    // A discount for the whole bill may have lowered the line's tax already.
+    const TaxSum at_rate = position_of(sale, buyer).taxes.at(discount.tax);
+    const auto most = static_cast<std::int64_t>(
+        std::clamp<Units>(at_rate.net + at_rate.tax, 0, -discount.priced_units()));
+    set_priced_amount(discount, std::min(gross, most), sale, buyer);
+    return gross <= most;
 }
 
 // `fall` is a line of a lot, whose units are the amount by which it has fallen. Returns the part of
@@ -189,10 +224,10 @@ Discounts discounts_for_line(const Sale& sale, const Party& buyer, const AddInvo
         discounts = discount_in_full(sale, buyer, reduced);
         if (discounts.code != OutcomeCode::accepted) return discounts;
         InvoiceLine& line = discounts.lines.front();
-        if (add.is_in_full ? has_no_effect(line) : add.amount.units > -line.units) {
+        if (add.is_in_full ? has_no_effect(line) : add.amount.units > -line.priced_units()) {
             return {add.has_no_rate ? OutcomeCode::above_total : OutcomeCode::above_line};
         }
-        if (!add.is_in_full) line.units = -add.amount.units;
+        if (!add.is_in_full) set_priced_amount(line, add.amount.units, sale, buyer);
     } else if (add.has_no_rate) {
         discounts.lines = divided_discount(taxed_position(sale, buyer), add.amount.units,
                                            sale.details.currency.smallest_units());
@@ -220,11 +255,20 @@ Discounts discounts_for_refund(const Sale& sale, const Party& buyer, std::int64_
     Discounts discounts = discount_in_full(sale, buyer, reduced);
     if (discounts.lines.empty()) return discounts;
     InvoiceLine& line = discounts.lines.front();
+    if (line.included_tax) {
+        const bool fits = fit_to_refund(line, gross, sale, buyer);
+        if (!fits && discounts.code == OutcomeCode::accepted)
+            discounts.code = OutcomeCode::above_line;
+        std::erase_if(discounts.lines, has_no_effect);
+        return discounts;
+    }
     const std::int64_t step = sale.details.currency.smallest_units();
     const Percent rate = buyer.is_exempt ? 0 : line.tax;
-    const Units net = position_of(sale, buyer).taxes.at(rate).net;
+    const Charges position = position_of(sale, buyer);
+    const Units net = position.taxed_net(rate);
     // A discount for the whole bill may have lowered the line's tax already.
-    const Units most = rate == 0 ? -line.units : std::clamp<Units>(net, 0, -line.units);
+    const Units most =
+        rate == 0 ? -line.units : std::clamp<Units>(position.taxes.at(rate).net, 0, -line.units);
     line.units = -static_cast<std::int64_t>(largest_discount(net, rate, most, gross, step));
     // Tax is rounded once for the whole bill, so one minor unit of the refund may be left over. It
     // becomes a separate discount without tax.
@@ -286,6 +330,26 @@ void absorb_discounts(const Sale& sale, Party& buyer, AuctionId lot, std::int64_
             fees.premium_tax});
 }
 
+std::map<Percent, std::int64_t> discounts_beside(const Party& buyer, std::uint64_t act) {
+    std::map<Percent, std::int64_t> sums;
+    for (const InvoiceLine& line : buyer.free_lines) {
+        if (is_for_bill(line) && line.act != act) sums[line.tax] -= line.units;
+    }
+    return sums;
+}
+
+void restore_discounts(Party& buyer, const std::map<Percent, std::int64_t>& displaced) {
+    for (auto [percent, units] : displaced) {
+        if (units > 0) add_share(buyer, {LineKind::discount, 0, -units, percent});
+        for (InvoiceLine& line : buyer.free_lines) {
+            if (units >= 0 || !is_for_bill(line) || line.tax != percent) continue;
+            const std::int64_t part = std::max(units, line.units);
+            line.units -= part;
+            units -= part;
+        }
+    }
+}
+
 void shrink_discounts(const Sale& sale, Party& buyer) {
     fit_discounts_to_lines(sale, buyer);
     if (sale.ledger.issues_receipts) fit_discounts_to_rates(sale, buyer);
@@ -296,7 +360,7 @@ void shrink_discounts(const Sale& sale, Party& buyer) {
         if (without.total() < 0) continue;
         const Percent rate = buyer.is_exempt ? 0 : line->tax;
         line->units = -static_cast<std::int64_t>(
-            largest_discount(without.taxes.at(rate).net, rate, given, without.total(),
+            largest_discount(without.taxed_net(rate), rate, given, without.total(),
                              sale.details.currency.smallest_units()));
         break;
     }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -39,6 +40,12 @@ Party with_pending_refunds(const Sale& sale, Party buyer, const CardTable& cards
 // have fallen. This includes the reductions that pending refunds to cards would give.
 void absorb_discounts(const Sale& sale, Party& buyer, AuctionId lot, std::int64_t former_price,
                       CardTable& cards);
+
+// The buyer's discounts on the whole bill by tax rate, as positive sums. Those that this act has
+// added are left out.
+std::map<Percent, std::int64_t> discounts_beside(const Party& buyer, std::uint64_t act);
+// Gives the buyer back a refund's Payment::displaced_discounts.
+void restore_discounts(Party& buyer, const std::map<Percent, std::int64_t>& displaced);
 
 // Shrinks or removes the buyer's discounts, the newest first, until neither a line nor the total is
 // negative.

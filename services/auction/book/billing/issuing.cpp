@@ -15,12 +15,15 @@ std::uint64_t first_invoice_number(const Party& buyer) {
     return first == buyer.documents.size() ? 0 : buyer.documents[first].number;
 }
 
-void queue_refund_or_dispute(Notice::Kind kind, const Sale& sale, const Party& buyer, Units amount,
-                             std::string provider_id, const BillingContext& context) {
+void queue_about_entry(Notice::Kind kind, const Sale& sale, const Party& buyer, Units amount,
+                       std::string provider_id, const BillingContext& context,
+                       const std::optional<UndoneEntry>& undone = {}) {
     if (context.rules_version < Command::rules_with_refund_messages) return;
     if (sale.details.is_rehearsal) return;
-    context.messages.add(kind, sale.id, {message_about(buyer, first_invoice_number(buyer), amount)},
-                         context.index, context.log_us, std::move(provider_id));
+    context.messages
+        .add(kind, sale.id, {message_about(buyer, first_invoice_number(buyer), amount)},
+             context.index, context.log_us, std::move(provider_id))
+        .undone = undone;
 }
 
 }  // namespace
@@ -65,7 +68,7 @@ bool is_entry_of_dispute(const Sale& sale, const std::string& provider_id,
 }
 
 void announce_if_refund(const Sale& sale, const Party& buyer, Units units, std::string provider_id,
-                        const BillingContext& context) {
+                        const BillingContext& context, const std::optional<UndoneEntry>& undone) {
     const CardTable& cards = context.cards();
     const bool is_refund = units < 0;
     if (!is_refund) {
@@ -76,8 +79,13 @@ void announce_if_refund(const Sale& sale, const Party& buyer, Units units, std::
     }
     if (is_entry_of_dispute(sale, provider_id, context)) return;
     const auto kind = is_refund ? Notice::Kind::refund_recorded : Notice::Kind::refund_reversed;
-    queue_refund_or_dispute(kind, sale, buyer, is_refund ? -units : units, std::move(provider_id),
-                            context);
+    queue_about_entry(kind, sale, buyer, is_refund ? -units : units, std::move(provider_id),
+                      context, undone);
+}
+
+void announce_undo(const Sale& sale, const Party& party, Units units, const UndoneEntry& undone,
+                   const BillingContext& context) {
+    queue_about_entry(Notice::Kind::payment_undone, sale, party, units, "", context, undone);
 }
 
 void announce_dispute(const Sale& sale, const Party& buyer, const CardCase& dispute,
@@ -88,7 +96,7 @@ void announce_dispute(const Sale& sale, const Party& buyer, const CardCase& disp
     // A message's amount is in the sale's currency, so the whole payment stands for any other.
     const std::int64_t units =
         dispute.currency ? context.cards().payments.at(dispute.payment).units : dispute.units;
-    queue_refund_or_dispute(kind, sale, buyer, units, dispute.id, context);
+    queue_about_entry(kind, sale, buyer, units, dispute.id, context);
 }
 
 void note_if_paid(const Sale& sale, const Party& buyer, const BillingContext& context) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,9 +32,13 @@ inline constexpr std::string_view reversal_suffix = ":reversed";
 bool is_entry_of_dispute(const Sale& sale, const std::string& provider_id,
                          const BillingContext& context);
 // Call for each new entry in a buyer's payments. Announces it if it is a refund or reverses one.
-// The entries of a dispute are neither.
+// The entries of a dispute are neither. `undone` is the entry that it takes back, if it is an undo.
 void announce_if_refund(const Sale& sale, const Party& buyer, Units units, std::string provider_id,
-                        const BillingContext& context);
+                        const BillingContext& context,
+                        const std::optional<UndoneEntry>& undone = {});
+// `units` are those of the undone entry, and negative if it had money leave the house.
+void announce_undo(const Sale& sale, const Party& party, Units units, const UndoneEntry& undone,
+                   const BillingContext& context);
 // Call when a dispute is new or has another status.
 void announce_dispute(const Sale& sale, const Party& buyer, const CardCase& dispute,
                       const BillingContext& context);

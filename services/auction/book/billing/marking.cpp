@@ -87,11 +87,12 @@ LineMark mark_of_order(const Sale& sale, OrderId id) {
                   .is_prepaid = order.is_prepaid,
                   .shows_name = order.shows_name,
                   .is_by_desk = !order.by.empty(),
-                  .seats = order.amount == 0 ? order.seats_per_unit() : order.seats};
+                  .seats = order.amount == 0 ? order.seats_per_unit() : order.seats,
+                  .includes_tax = order.included_rate != 0};
     const auto item = sale.items.find(order.item);
     if (item == sale.items.end()) return mark;  // it was removed after the order was voided
     if (item->second.details.is_appeal()) mark.kind = LineKind::gift;
-    mark.tax = item->second.details.tax;
+    mark.tax = mark.includes_tax ? order.included_rate : item->second.details.tax;
     mark.item_created_us = item->second.created_us;
     mark.name = item->second.details.name;
     return mark;
@@ -100,12 +101,14 @@ LineMark mark_of_order(const Sale& sale, OrderId id) {
 LineMark mark_of_line(const Sale& sale, const Party& buyer, const InvoiceLine& line) {
     LineMark mark = line.order != 0 ? mark_of_order(sale, line.order)
                                     : LineMark{line.kind, line.id, line.added_us, line.units};
-    mark.tax = line.tax;
-    mark.reduced = reduction_of(buyer, line);
-    mark.returned = line.kind == LineKind::gift && mark.reduced == mark.units ? 1 : 0;
+    if (!mark.includes_tax) mark.tax = line.tax;
+    mark.reduced = mark.returned = 0;
     for (const InvoiceLine& discount : buyer.free_lines) {
-        if (is_named_by(line, discount.reduces)) mark.returned += discount.reduces.quantity;
+        if (!is_named_by(line, discount.reduces)) continue;
+        mark.reduced -= discount.priced_units();
+        mark.returned += discount.reduces.quantity;
     }
+    if (line.kind == LineKind::gift && mark.reduced == mark.units) ++mark.returned;
     return mark;
 }
 

@@ -43,6 +43,7 @@ ItemDetails item_after(const SetItem& change, ItemDetails details) {
     take(details.is_available_in_preview, change.is_available_in_preview);
     take(details.admits, change.admits);
     take(details.is_available_after_close, change.is_available_after_close);
+    take(details.price_includes_tax, change.price_includes_tax);
     return details;
 }
 

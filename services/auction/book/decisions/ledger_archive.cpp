@@ -5,6 +5,7 @@
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/raised.h"
 
 // The part of AuctionBook that moves the ledgers of settled sales to the archive, and recalls them.
 // A ledger is archived after the last of its lots and recalled before any of them, so a decision
@@ -58,10 +59,13 @@ void AuctionBook::archive_old_ledger(std::vector<LeftAuction>& left) {
     std::string state = write_ledger(sale->ledger);
     if (state.size() > limits::max_archived_ledger_bytes) return;
 
+    const Raised raised = raised_in_ledger(*sale);
     const Ledger gone = std::exchange(sale->ledger, {});
     sale->ledger.changed_index = gone.changed_index;
     sale->ledger.fees_index = gone.fees_index;
     sale->archived_ledger = {.left_at = last_index_, .size_bytes = state.size()};
+    if (rules_version_ >= Command::rules_with_archived_raised)
+        sale->archived_ledger.raised = raised;
     for (const auto& [id, party] : gone.parties) {
         if (id.account != 0) sale->archived_ledger.accounts.push_back(id.account);
     }

@@ -8,6 +8,7 @@
 #include "services/auction/book/decisions/spending.h"
 #include "services/auction/book/live_engine.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/auction/book/sums/lot_shares.h"
 #include "services/auction/book/sums/positions.h"
 
 // The part of AuctionBook that decides the acts of a live sale's clerk. The rules for a single lot

@@ -9,6 +9,7 @@
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/billing/cards/assignment.h"
 #include "services/auction/book/billing/gift_receipts/gift_receipts.h"
+#include "services/auction/book/billing/invoices/parcels.h"
 #include "services/auction/book/billing/invoices/payments.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/refusals.h"
@@ -17,6 +18,7 @@
 #include "services/auction/book/persons/next_bidder.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/book/sale/folded_name.h"
+#include "services/auction/book/sums/lot_shares.h"
 #include "services/auction/book/sums/positions.h"
 
 // The part of AuctionBook that marks lots as paid and collected, and offers them to other bidders.
@@ -62,11 +64,14 @@ BillingContext AuctionBook::billing_context(const Command& command) {
             .restore = restore_};
 }
 
-void AuctionBook::begin_receipts(const Command& command) {
+void AuctionBook::upgrade_ledgers(const Command& command) {
     if (rules_version_ < Command::rules_with_gift_receipts) return;
     for (const auto& [id, sale] : sales_.all()) {
+        if (rules_version_ >= Command::rules_with_one_allocation && !sale.has_archived_ledger()) {
+            sales_.find_mutable(id)->ledger.has_one_allocation = true;
+        }
         if (sale.ledger.issues_receipts) continue;
-        auction::begin_receipts(*sales_.find_mutable(id), billing_context(command));
+        begin_receipts(*sales_.find_mutable(id), billing_context(command));
     }
 }
 
@@ -81,6 +86,13 @@ void AuctionBook::follow_ledgers(const Command& command) {
         if (sets_numbers) release_held_receipts(*sales_.find_mutable(id), billing_context(command));
         for (const AccountNumber account : renamed) {
             end_wait_for_name(*sales_.find_mutable(id), account, billing_context(command));
+        }
+        if (const auto* const people = std::get_if<ChangePeople>(&command.action)) {
+            for (const auto& change : people->changes) {
+                if (!change.has_new_postal_address) continue;
+                note_new_address(*sales_.find_mutable(id), change.account,
+                                 billing_context(command));
+            }
         }
         if (!sale.ledger.issues_receipts || !sale.ledger.is_changed_by(last_index_)) continue;
         follow_changes(*sales_.find_mutable(id), billing_context(command));

@@ -36,7 +36,8 @@ void fields(Is<LineMark> auto& mark, auto& codec) {
                    field<9, 29>(mark.is_prepaid),       //
                    field<10, 29>(mark.shows_name),      //
                    field<11, 29>(mark.is_by_desk),      //
-                   field<12, 33>(mark.seats));
+                   field<12, 33>(mark.seats),           //
+                   field<13, 35>(mark.includes_tax));
     codec.require(mark.is_valid(), "the mark of a line is out of range");
 }
 
@@ -106,6 +107,7 @@ void fields(Is<ConsentToCharges> auto& consent, auto& codec) {
 
 void fields(Is<ChargeCards::Wanted> auto& wanted, auto& codec) {
     codec(wanted.account, wanted.units);
+    codec.numbered(field<1, 35>(wanted.balance_units));
     require_units(wanted.units, 1, codec);
 }
 

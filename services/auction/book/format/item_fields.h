@@ -32,7 +32,8 @@ void fields(Is<ItemDetails> auto& details, auto& codec) {
                    field<12, 24>(details.admits),                    //
                    field<13, 32>(details.is_available_after_close),  //
                    field<14, 33>(details.seats),                     //
-                   field<15, 33>(details.is_free));
+                   field<15, 33>(details.is_free),                   //
+                   field<16, 35>(details.price_includes_tax));
     require_seats(details.seats, codec);
     codec.require(
         details.level_texts.empty() || details.level_texts.size() == details.levels.size(),
@@ -52,18 +53,21 @@ void fields(Is<Item> auto& item, auto& codec) {
 
 void fields(Is<Order> auto& order, auto& codec) {
     codec(order.item, order.bidder, order.quantity, order.amount, order.time_us);
-    codec.numbered(field<1, 21>(order.paddle),        //
-                   field<2, 21>(order.by),            //
-                   field<3, 21>(order.is_void),       //
-                   field<4, 22>(order.shows_name),    //
-                   field<5, 22>(order.returned),      //
-                   field<6, 22>(order.reduced),       //
-                   field<7, 25>(order.is_prepaid),    //
-                   field<8, 25>(order.is_held),       //
-                   field<9, 29>(order.first_id),      //
-                   field<10, 33>(order.seats),        //
-                   field<11, 33>(order.placed_with),  //
-                   field<12, 33>(order.is_due_at_door));
+    codec.numbered(field<1, 21>(order.paddle),           //
+                   field<2, 21>(order.by),               //
+                   field<3, 21>(order.is_void),          //
+                   field<4, 22>(order.shows_name),       //
+                   field<5, 22>(order.returned),         //
+                   field<6, 22>(order.reduced),          //
+                   field<7, 25>(order.is_prepaid),       //
+                   field<8, 25>(order.is_held),          //
+                   field<9, 29>(order.first_id),         //
+                   field<10, 33>(order.seats),           //
+                   field<11, 33>(order.placed_with),     //
+                   field<12, 33>(order.is_due_at_door),  //
+                   field<13, 35>(order.included_rate),   //
+                   field<14, 35>(order.offsets_gifts));
+    require_percent(order.included_rate, codec);
     require_seats(order.seats, codec);
     require_quantity(order.quantity, codec);
     require_units(order.amount, 0, codec);
@@ -87,7 +91,8 @@ void fields(Is<SetItem> auto& change, auto& codec) {
                    field<14, 24>(change.admits),                    //
                    field<15, 32>(change.is_available_after_close),  //
                    field<16, 33>(change.seats),                     //
-                   field<17, 33>(change.is_free));
+                   field<17, 33>(change.is_free),                   //
+                   field<18, 35>(change.price_includes_tax));
     require_seats(change.seats.value_or(0), codec);
     require_units(change.price.value_or(0), 0, codec);
     require_percent(change.tax.value_or(0), codec);

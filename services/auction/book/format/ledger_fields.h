@@ -4,6 +4,7 @@
 
 #include "services/auction/book/format/codec.h"
 #include "services/auction/book/sale/ledger.h"
+#include "services/auction/book/sale/sale.h"
 #include "services/contract/limits.h"
 
 // The fees and the ledger of a sale as bytes (codec.h). Each type that may grow ends with numbered
@@ -53,6 +54,12 @@ void fields(Is<TaxSum> auto& sum, auto& codec) {
     wide_field(sum.tax, codec);
 }
 
+void fields(Is<Raised> auto& raised, auto& codec) {
+    wide_field(raised.lots, codec);
+    wide_field(raised.gifts, codec);
+    wide_field(raised.tickets, codec);
+}
+
 void fields(Is<SeatId> auto& id, auto& codec) {
     codec(id.order, id.number);
 }
@@ -73,11 +80,15 @@ void fields(Is<ReducedLine> auto& reduced, auto& codec) {
 
 void fields(Is<InvoiceLine> auto& line, auto& codec) {
     codec(line.kind, line.id, line.units);
-    codec.numbered(field<1, 19>(line.tax),      //
-                   field<2, 21>(line.text),     //
-                   field<3, 21>(line.order),    //
-                   field<4, 22>(line.reduces),  //
-                   field<5, 28>(line.added_us));
+    codec.numbered(field<1, 19>(line.tax),           //
+                   field<2, 21>(line.text),          //
+                   field<3, 21>(line.order),         //
+                   field<4, 22>(line.reduces),       //
+                   field<5, 28>(line.added_us),      //
+                   field<6, 35>(line.included_tax),  //
+                   field<7, 35>(line.joined_us),     //
+                   field<8, 35>(line.act));
+    require_units(line.included_tax.value_or(0), -limits::max_money_units, codec);
     codec.require(line.kind <= LineKind::gift, "a line of an invoice has an unknown kind");
     // A commission is at most the price, plus the fee for the lot.
     require_units(line.kind == LineKind::commission ? line.units / 2 : line.units,
@@ -98,7 +109,12 @@ void fields(Is<Payment> auto& payment, auto& codec) {
                    field<5, 28>(payment.source),       //
                    field<6, 28>(payment.received_on),  //
                    field<7, 28>(payment.received_us),  //
-                   field<8, 32>(payment.standing));
+                   field<8, 32>(payment.standing),     //
+                   field<9, 35>(payment.act),          //
+                   field<10, 35>(payment.moved_id),    //
+                   field<11, 35>(payment.undoes),      //
+                   field<12, 35>(payment.is_mailed),   //
+                   field<13, 35>(payment.displaced_discounts));
     codec.require(payment.standing <= Payment::Standing::undo, "a payment has an unknown standing");
     codec.require(payment.method <= PaymentMethod::other && payment.units != INT64_MIN,
                   "a payment has an unknown method, or is out of range");
@@ -128,7 +144,10 @@ void fields(Is<LedgerLot> auto& lot, auto& codec) {
                    field<2, 19>(lot.marked_units),  //
                    field<3, 19>(lot.marked_us),     //
                    field<4, 19>(lot.collected_us),  //
-                   field<5, 21>(lot.value_units));
+                   field<5, 21>(lot.value_units),   //
+                   field<6, 35>(lot.awarded_us),    //
+                   field<7, 35>(lot.joined_us),     //
+                   field<8, 35>(lot.collected_act));
     require_units(lot.price_units, 0, codec);
 }
 
@@ -168,8 +187,9 @@ void fields(Is<GiftReceipt> auto& receipt, auto& codec) {
     codec(receipt.number, receipt.time_us, receipt.gifts.lines, receipt.bidder,
           receipt.people_version, receipt.profile, receipt.sale_name, receipt.time_zone);
     wide_field(receipt.gifts.discount, codec);
-    codec.numbered(field<1, 22>(receipt.replaced_by),  //
-                   field<2, 28>(receipt.gifts.discount_lines));
+    codec.numbered(field<1, 22>(receipt.replaced_by),           //
+                   field<2, 28>(receipt.gifts.discount_lines),  //
+                   field<3, 35>(receipt.act));
 }
 
 void fields(Is<MovedLine> auto& line, auto& codec) {
@@ -178,14 +198,16 @@ void fields(Is<MovedLine> auto& line, auto& codec) {
 
 void fields(Is<Parcel> auto& parcel, auto& codec) {
     codec(parcel.id, parcel.time_us, parcel.lots);
-    codec.numbered(field<1, 31>(parcel.tracking));
+    codec.numbered(field<1, 31>(parcel.tracking),  //
+                   field<2, 35>(parcel.address_key));
 }
 
 void fields(Is<Delivery> auto& delivery, auto& codec) {
     codec.numbered(field<1, 31>(delivery.method),         //
                    field<2, 31>(delivery.postage_lines),  //
                    field<3, 31>(delivery.priced_lots),    //
-                   field<4, 31>(delivery.parcels));
+                   field<4, 31>(delivery.parcels),        //
+                   field<5, 35>(delivery.address_key));
     codec.require(delivery.method <= Delivery::Method::deliver, "a delivery has an unknown method");
 }
 
@@ -223,7 +245,8 @@ void fields(Is<Ledger> auto& ledger, Codec& codec) {
                    field<4, 21>(ledger.orders),                    //
                    field<5, 22>(ledger.last_rehearsal_receipt),    //
                    field<6, 22>(ledger.issues_receipts),           //
-                   field<7, 33>(ledger.seats));
+                   field<7, 33>(ledger.seats),                     //
+                   field<8, 35>(ledger.has_one_allocation));
     if constexpr (Codec::reads) {
         for (const auto& [id, party] : ledger.parties) {
             for (const auto* const lots : {&party.bought, &party.consigned}) {

@@ -111,7 +111,7 @@ std::vector<Kind> list_kinds(std::type_identity<std::variant<All...>>, KindOf<Li
         kind(25, ConfirmRestore{}), kind(26, AddReceiptKey{}), kind(27, ChangeSetup{}),
         kind(29, FinishRestore{}), kind(29, AssignPayment{}), kind(30, NoteRequest{}),
         kind(31, ChangeDelivery{}), kind(33, SendAnnouncement{}), kind(33, ReleaseTickets{}),
-        kind(33, ChangeSeats{}), kind(33, RecordArrival{}));
+        kind(33, ChangeSeats{}), kind(33, RecordArrival{}), kind(35, UndoPayment{}));
 }
 
 const std::vector<Kind>& kinds() {
@@ -337,12 +337,14 @@ void fields(Is<AcceptTerms> auto& accept, auto& codec) {
 
 void fields(Is<AddInvoiceLine> auto& add, auto& codec) {
     codec(add.sale_id, add.party, add.kind, add.amount);
-    codec.numbered(field<1, 19>(add.tax),         //
-                   field<2, 21>(add.text),        //
-                   field<3, 21>(add.side),        //
-                   field<4, 22>(add.reduces),     //
-                   field<5, 22>(add.is_in_full),  //
-                   field<6, 22>(add.has_no_rate));
+    codec.numbered(field<1, 19>(add.tax),          //
+                   field<2, 21>(add.text),         //
+                   field<3, 21>(add.side),         //
+                   field<4, 22>(add.reduces),      //
+                   field<5, 22>(add.is_in_full),   //
+                   field<6, 22>(add.has_no_rate),  //
+                   field<7, 35>(add.address_key));
+    codec.require(add.address_key.size() <= limits::max_invoice_text_bytes, "a key is too long");
     codec.require(add.reduces.names_line() ? !add.has_no_rate : !add.is_in_full,
                   "a discount has options that exclude each other");
     codec.require(add.text.size() <= limits::max_invoice_text_bytes, "a text is too long");
@@ -390,7 +392,10 @@ void fields(Is<RecordPayment> auto& payment, auto& codec) {
                    field<8, 28>(payment.received_us),     //
                    field<9, 28>(payment.donation_units),  //
                    field<10, 28>(payment.others),         //
-                   field<11, 32>(payment.is_undo));
+                   field<11, 32>(payment.is_undo),        //
+                   field<12, 35>(payment.collected));
+    codec.require(payment.collected.size() <= (payment.is_payout ? 0 : limits::max_marked_auctions),
+                  "a payment hands over too many lots");
     require_time(payment.received_us, codec);
     require_units(payment.donation_units, 0, codec);
     codec.require(payment.others.size() <= limits::max_other_invoices,
@@ -412,11 +417,19 @@ void fields(Is<SkipInvoiceNumbers> auto& skip, auto& codec) {
     codec.require(skip.last <= limits::max_skipped_invoice_number, "an invoice number is too high");
 }
 
+void fields(Is<UndoPayment> auto& undo, auto& codec) {
+    codec(undo.sale_id, undo.payment);
+    codec.numbered(field<1, 35>(undo.side));
+    codec.require(undo.side <= Side::consignor, "an undo has an unknown side");
+}
+
 void fields(Is<ChangeDelivery> auto& change, auto& codec) {
     codec(change.sale_id, change.party, change.step);
     codec.numbered(field<1, 31>(change.postage_units),  //
                    field<2, 31>(change.tax),            //
-                   field<3, 31>(change.tracking));
+                   field<3, 31>(change.tracking),       //
+                   field<4, 35>(change.address_key));
+    codec.require(change.address_key.size() <= limits::max_invoice_text_bytes, "a key is too long");
     codec.require(change.step <= ChangeDelivery::Step::send, "a delivery has an unknown step");
     codec.require(change.tracking.size() <= limits::max_invoice_text_bytes, "a text is too long");
     require_length(change.party, limits::max_bidder_bytes, codec);
@@ -614,7 +627,8 @@ void fields(Is<ChangePeople> auto& people, auto& codec) {
     codec(people.version, people.ends_upgrade);
     codec.list(people.changes, [&](auto& change) {
         codec(change.account, change.record, change.has_new_address);
-        codec.numbered(field<1, 28>(change.lacks_name), field<2, 31>(change.ends_access));
+        codec.numbered(field<1, 28>(change.lacks_name), field<2, 31>(change.ends_access),
+                       field<3, 35>(change.has_new_postal_address));
     });
     codec.require(people.changes.size() <= limits::max_changed_people,
                   "too many people are changed at once");
@@ -788,6 +802,11 @@ std::uint64_t fingerprint_of(const Action& action) {
         } else if constexpr (std::same_as<T, AddInvoiceLine>) {
             AddInvoiceLine as_sent = known;
             as_sent.has_no_rate = false;
+            as_sent.address_key.clear();
+            return fingerprint_of_known(as_sent);
+        } else if constexpr (std::same_as<T, ChangeDelivery>) {
+            ChangeDelivery as_sent = known;
+            as_sent.address_key.clear();
             return fingerprint_of_known(as_sent);
         } else if constexpr (std::same_as<T, RecordPayment>) {
             RecordPayment as_sent = known;

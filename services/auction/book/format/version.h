@@ -39,7 +39,9 @@ namespace gavel::auction {
 // 33: seats, free tickets and a sale's capacity; purchases of several items; cards that a payment
 //     saves; limits from tickets; arrivals; mails with tickets, refunds and announcements
 // 34: the deadline of a decided transaction
-inline constexpr std::uint8_t format_version = 34;
+// 35: one allocation of payments; acts of the desk and their undo; prices that include tax; charges
+//     of a part of a bill; the addresses of parcels; what an archived sale has raised
+inline constexpr std::uint8_t format_version = 35;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
 // the rules (command.h), snapshots by their Layout.

@@ -1,5 +1,7 @@
 #include "services/auction/book/guests/tickets.h"
 
+#include <algorithm>
+
 #include "services/auction/book/sums/allocation.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/tables/account_table.h"
@@ -25,7 +27,11 @@ void admit_buyers_of(Sale& sale, const AccountTable& accounts, ItemId ticket) {
 
 bool is_order_paid(const Sale& sale, const Party& buyer, OrderId id) {
     const Allocation allocation = allocation_of(sale, buyer);
-    // Discounts on the whole bill leave lines open that nobody has to pay. They cover the oldest.
+    if (sale.ledger.has_one_allocation) {
+        const auto line = std::ranges::find(allocation.lines, id, &Allocation::Line::order);
+        return line != allocation.lines.end() && line->is_paid();
+    }
+    // Before format 35, the allocation lacks the discounts on the whole bill.
     Units forgiven = -balance_of(sale, buyer);
     for (const Allocation::Line& line : allocation.lines) forgiven += line.open;
     for (const Allocation::Line& line : allocation.lines) {

@@ -1,6 +1,7 @@
 #include "services/auction/book/invariants/invariants.h"
 
 #include <set>
+#include <vector>
 
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/invariants/card_invariants.h"
@@ -21,7 +22,31 @@ std::size_t entries_of(const Sale& sale) {
     return count;
 }
 
-}  // namespace
+bool is_due_for_check(const AuctionBook& book, const Sale& sale) {
+    return book.last_index() % (entries_of(sale) / entries_of_small_sale + 1) == 0;
+}
+
+// Copies the sales whose bills the command may merge, or on which it may enter an act.
+std::vector<Sale> sales_to_compare(const AuctionBook& book, const Action& action) {
+    std::set<SaleId> ids;
+    if (const auto* const payment = std::get_if<RecordPayment>(&action)) {
+        ids.insert(payment->sale_id);
+    } else if (const auto* const mark = std::get_if<MarkSettlement>(&action)) {
+        for (const AuctionId id : mark->auctions) {
+            if (const Auction* const lot = book.find(id)) ids.insert(lot->sale_id());
+        }
+    } else if (action.is<MergeAccounts>()) {
+        for (const auto& [id, sale] : book.sales().all()) ids.insert(id);
+    }
+    std::vector<Sale> copies;
+    for (const SaleId id : ids) {
+        const Sale* const sale = book.sales().find(id);
+        if (sale != nullptr && sale->ledger.has_one_allocation && is_due_for_check(book, *sale)) {
+            copies.push_back(*sale);
+        }
+    }
+    return copies;
+}
 
 void check_invariants(const AuctionBook& book, const Applied& applied) {
     std::set<SaleId> ids{applied.outcome.sale_id};
@@ -30,12 +55,30 @@ void check_invariants(const AuctionBook& book, const Applied& applied) {
     for (const auto& [id, sale] : book.sales().all()) {
         if (!ids.contains(id) && !sale.ledger.is_changed_by(book.last_index())) continue;
         if (sale.has_archived_ledger()) continue;
-        if (book.last_index() % (entries_of(sale) / entries_of_small_sale + 1) != 0) continue;
+        if (!is_due_for_check(book, sale)) continue;
         check_ledger(book, sale);
         check_cards(book.billing().cards(), sale);
         check_seats(book, sale);
         check_live_lots(book, sale);
     }
+}
+
+}  // namespace
+
+Applied take_checked_effect(const AuctionBook& book, const Command& command,
+                            const std::function<Applied()>& take_effect) {
+    const std::vector<Sale> copies = sales_to_compare(book, command.action);
+    Applied applied = take_effect();
+    check_invariants(book, applied);
+    for (const Sale& before : copies) {
+        const Sale& sale = *book.sales().find(before.id);
+        if (command.action.is<MergeAccounts>()) {
+            check_merged_bills(before, sale, book.public_clock().at(book.time_us()));
+        } else {
+            check_undo_of_act(book, before, sale);
+        }
+    }
+    return applied;
 }
 
 }  // namespace gavel::auction

@@ -97,10 +97,13 @@ void check_orders(const Sale& sale, const AccountTable& accounts, const CardTabl
             const bool is_first = charged.insert(line.order).second;
             assert(is_first && !order.is_void &&
                    accounts.is_one_person(order.bidder, buyer.bidder));
-            assert(order.amount == line.units && order.reduced == reduction_of(buyer, line));
+            const InvoiceLine left = after_reductions(buyer, line);
+            assert(order.amount == line.priced_units() &&
+                   order.standing_amount() == left.priced_units());
+            assert(left.included_tax.value_or(0) >= 0);
             assert(order.standing_quantity() >= 0);
             counted[order.item].add_to_count(order.standing_quantity(), order.seats_per_unit());
-            counted[order.item].total += order.standing_amount();
+            counted[order.item].total += left.units;
         }
     }
     for (OrderId id = 1; id <= sale.ledger.orders.size(); ++id) {
@@ -251,6 +254,7 @@ void check_ledger(const AuctionBook& book, const Sale& sale) {
         check_merged(sale, party, book.accounts());
         if (sale.ledger.issues_receipts) check_gift_receipts(sale, party, book);
         check_dates_of_gifts(party);
+        if (party.changed_index == book.last_index()) check_newest_line(sale, party);
     }
 }
 

@@ -32,7 +32,8 @@ struct LineMark {
     bool is_prepaid = false;
     bool shows_name = false;
     bool is_by_desk = false;
-    std::int64_t seats = 0;  // never 0 for a free ticket, which is the only line without `units`
+    std::int64_t seats = 0;     // never 0 for a free ticket, which is the only line without `units`
+    bool includes_tax = false;  // then so do `units` and `reduced`
 
     std::int64_t seats_per_unit() const { return seats == 0 ? 1 : seats; }
     bool is_order() const { return kind == LineKind::item || kind == LineKind::gift; }

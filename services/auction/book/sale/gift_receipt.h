@@ -77,6 +77,7 @@ struct GiftReceipt {
     std::string sale_name;
     std::string time_zone;          // "": that of the profile
     std::uint64_t replaced_by = 0;  // the number of its correction; 0: it has none
+    std::uint64_t act = 0;  // the index of the log entry that has issued it, from format 35 on
 
     bool is_in_force() const { return replaced_by == 0 && !gifts.lines.empty(); }
     bool operator==(const GiftReceipt&) const = default;

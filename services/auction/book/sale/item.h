@@ -10,7 +10,7 @@
 #include "services/auction/book/auction.h"
 
 // Items, which many guests can order without bidding: gifts to an appeal, seats, tickets. Amounts
-// are in units of Money, without tax.
+// are in units of Money, and without tax unless a price includes it.
 namespace gavel::auction {
 
 // Both count from 1 in their sale.
@@ -35,6 +35,7 @@ struct ItemDetails {
     bool is_available_after_close = false;
     std::int64_t seats = 0;  // the people whom one unit of a ticket admits; 0: not chosen, so one
     bool is_free = false;    // a ticket with the price 0. An appeal can admit its givers, too
+    bool price_includes_tax = false;
 
     bool is_appeal() const { return price == 0 && !is_free; }
     std::int64_t seats_per_unit() const { return seats == 0 ? 1 : seats; }
@@ -44,8 +45,8 @@ struct ItemDetails {
 // The public data of an item. It stays in the book when the sale's ledger is archived.
 struct Item {
     ItemDetails details;
-    std::int64_t count = 0;  // of the ordered units
-    std::int64_t total = 0;
+    std::int64_t count = 0;                      // of the ordered units
+    std::int64_t total = 0;                      // always without tax
     std::map<OrderId, std::string> givers = {};  // latest buyers who show their name, each once
     std::uint32_t kept_orders = 0;               // gifts of unknown paddles, with no buyer yet
     std::int64_t held = 0;  // units of held orders and of each FoundLine; they are not in `count`
@@ -93,6 +94,9 @@ struct Order {
     OrderId placed_with = 0;  // the first order of its purchase; 0: it is the first
     // A ticket of a sale with `pay_at_door`. Like a prepaid one, it counts against no limit.
     bool is_due_at_door = false;
+    Percent included_rate = 0;  // of the tax that `amount` and `reduced` include
+    // Goods that are worth more than their price lower the gifts of the same purchase.
+    bool offsets_gifts = false;
 
     std::int64_t seats_per_unit() const { return seats == 0 ? 1 : seats; }
     // A guest can place such an order without any limit.

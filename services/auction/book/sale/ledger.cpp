@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/bytes.h"
 #include "services/auction/book/sale/folded_name.h"
 
 namespace gavel::auction {
@@ -16,6 +17,28 @@ PartyId PartyId::of(std::string_view bidder) {
     if (id.account != 0) return id;
     for (const char c : bidder) id.name += c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
     return id;
+}
+
+PaymentId Party::id_of_entry(Side side, std::size_t position) const {
+    const std::vector<Payment>& all = entries(side);
+    if (all[position].moved_id != 0) return all[position].moved_id;
+    std::size_t first = position;
+    while (first > 0 && all[first - 1].time_us == all[position].time_us) --first;
+    const std::string key = std::to_string(all[position].time_us) +
+                            (side == Side::buyer ? '+' : '-') + std::to_string(position - first) +
+                            ' ' + bidder;
+    return std::max<PaymentId>(fnv1a(key) >> 1U, 1);
+}
+
+std::optional<Ledger::EntryPlace> Ledger::find_entry(PaymentId id) const {
+    for (const auto& [party_id, one] : parties) {
+        for (const Side side : {Side::buyer, Side::consignor}) {
+            for (std::size_t i = 0; i < one.entries(side).size(); ++i) {
+                if (one.id_of_entry(side, i) == id) return EntryPlace{&one, side, i};
+            }
+        }
+    }
+    return std::nullopt;
 }
 
 std::string Ledger::spelling_of(const std::string& bidder) const {

@@ -44,6 +44,9 @@ inline constexpr std::array line_kinds = {"hammer",     "premium", "donation",
                                           "shipping",   "charge",  "discount",
                                           "commission", "item",    "gift"};
 
+// Identifies a payment, refund or payout in its sale; see Party::id_of_entry().
+using PaymentId = std::uint64_t;
+
 // The times of a ledger are Unix times, so a correction of the clock changes no document.
 
 struct Payment {
@@ -63,10 +66,23 @@ struct Payment {
     std::int64_t received_us = 0;  // a time on that day
     // Before format 32, every entry stands.
     Standing standing = Standing::stands;
+    // The rest is empty before format 35.
+    std::uint64_t act = 0;   // the index of the log entry that has entered it
+    PaymentId moved_id = 0;  // its id, once a merge has moved it
+    PaymentId undoes = 0;    // of an undo: the entry that it takes back
+    bool is_mailed = false;  // a refund of tickets, of which the buyer gets a mail
+    // By tax rate: what a refund has taken from the discounts on the whole bill, so that the total
+    // did not become negative. An amount is negative if it has moved to this rate.
+    std::map<Percent, std::int64_t> displaced_discounts = {};
 
     bool stands() const { return standing == Standing::stands; }
     // False for a buyer's refund. An undo counts like the entry that it takes back.
     bool counts_as_income() const { return (units > 0) != (standing == Standing::undo); }
+    // Its name in the API. An undo has that of the entry that it takes back.
+    const char* kind(Side side) const {
+        if (side == Side::consignor) return "payout";
+        return counts_as_income() ? "payment" : "refund";
+    }
     std::int64_t arrived_us() const { return received_us != 0 ? received_us : time_us; }
     bool operator==(const Payment&) const = default;
 };
@@ -121,6 +137,10 @@ struct LedgerLot {
     std::int64_t marked_us = 0;
     std::int64_t collected_us = 0;
     std::optional<std::int64_t> value_units = {};  // of all its units
+    // The rest is empty before format 35.
+    std::int64_t awarded_us = 0;      // when it got its present buyer, if that was after its end
+    std::int64_t joined_us = 0;       // as in InvoiceLine
+    std::uint64_t collected_act = 0;  // Payment::act of the entry with which it was handed over
     bool operator==(const LedgerLot&) const = default;
 };
 
@@ -166,6 +186,7 @@ struct Parcel {
     std::int64_t time_us = 0;
     std::set<AuctionId> lots;
     std::string tracking;
+    std::string address_key = {};  // of the address that it was sent to, as in Delivery
     bool operator==(const Parcel&) const = default;
 };
 
@@ -179,6 +200,9 @@ struct Delivery {
     std::set<std::uint64_t> postage_lines = {};  // ids of free lines; none for a postage of 0
     std::set<AuctionId> priced_lots = {};        // its lots when the desk set the postage
     std::vector<Parcel> parcels = {};
+    // The address for which the postage was set, as a key of `parcel_addresses` in the buyer's
+    // erasable record. "": it is not known.
+    std::string address_key = {};
     bool operator==(const Delivery&) const = default;
 };
 
@@ -246,6 +270,13 @@ struct Party {
     const std::vector<InvoiceLine>& lines(Side side) const {
         return side == Side::buyer ? free_lines : fee_lines;
     }
+    const std::vector<Payment>& entries(Side side) const {
+        return side == Side::buyer ? payments : payouts;
+    }
+    std::vector<Payment>& entries(Side side) { return side == Side::buyer ? payments : payouts; }
+    // The id is derived from the party and the entry's time, so the entries of earlier formats have
+    // one too, and a restore does not give it to another entry. It is below 2^63, and never 0.
+    PaymentId id_of_entry(Side side, std::size_t position) const;
     bool operator==(const Party&) const = default;
 };
 
@@ -275,6 +306,8 @@ struct Ledger {
     std::uint64_t last_rehearsal_receipt = 0;
     bool issues_receipts = false;            // begin_receipts() has seen it
     std::map<SeatId, SeatMarks> seats = {};  // only those with a mark
+    // The book has reached format 35, from which on allocation_of() alone decides what is paid.
+    bool has_one_allocation = false;
 
     const Order& order(OrderId id) const { return orders.at(id - 1); }
     // The name of the party that differs from this one only in case; without one, this name.
@@ -293,6 +326,14 @@ struct Ledger {
     void change_buyers_of(const Party& consignor, std::uint64_t index);
     // True if the ledger contains orders, invoices or consignors' entries, which must not be lost.
     bool has_entries() const;
+    struct EntryPlace {
+        const Party* party = nullptr;
+        Side side = Side::buyer;
+        std::size_t position = 0;
+        const Payment& entry() const { return party->entries(side)[position]; }
+    };
+    // Nothing if no party has a payment or payout with this id.
+    std::optional<EntryPlace> find_entry(PaymentId id) const;
     bool operator==(const Ledger&) const = default;
 };
 

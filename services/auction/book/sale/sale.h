@@ -110,6 +110,16 @@ struct CardConsent {
 // The best ticket that a person has. An unpaid one counts as none.
 enum class TicketStanding : std::uint8_t { none, free, paid };
 
+// What a sale has raised, after reductions and without premium, tax and postage (sums/raised.h).
+struct Raised {
+    Units lots = 0;
+    Units gifts = 0;    // to appeals, and donations
+    Units tickets = 0;  // all orders at a fixed price
+
+    Units total() const { return lots + gifts + tickets; }
+    bool operator==(const Raised&) const = default;
+};
+
 // An event with a catalogue. Part of the book.
 struct Sale {
     struct Lot {
@@ -136,6 +146,7 @@ struct Sale {
         std::uint64_t size_bytes = 0;
         std::vector<AccountNumber> accounts = {};  // of its parties, ascending
         std::string recalled = {};                 // its first bytes, during a recall
+        std::optional<Raised> raised = {};         // not stored before format 35
         bool operator==(const ArchivedLedger&) const = default;
     };
 

@@ -246,6 +246,7 @@ void fields(Is<Sale::Lot> auto& lot, auto& codec) {
 
 void fields(Is<Sale::ArchivedLedger> auto& archived, auto& codec) {
     codec(archived.left_at, archived.size_bytes, archived.accounts, archived.recalled);
+    codec.numbered(field<1, 35>(archived.raised));
     codec.require(archived.recalled.size() < archived.size_bytes, "a recall exceeds its ledger");
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/purchases.h"
@@ -13,18 +14,17 @@ namespace {
 class PaymentAllocator {
   public:
     PaymentAllocator(const Sale& sale, const Party& buyer)
-        : sale_(sale), buyer_(buyer), payments_(buyer.payments) {}
+        : sale_(sale),
+          buyer_(buyer),
+          payments_(buyer.payments),
+          total_(sale.details.currency.smallest_units()) {}
 
     Allocation run() {
         for (const Payment& payment : payments_) {
             const Units money = payment.stands() ? std::max<Units>(payment.units, 0) : 0;
             result_.uses.push_back({payment.order, 0, money});
         }
-        const Charges position = position_of(sale_, buyer_);
-        unpaid_ = position.total();
-        for (const InvoiceLine& line : position.lines) add_line(line);
-        std::stable_sort(result_.lines.begin(), result_.lines.end(),
-                         [](const Line& a, const Line& b) { return a.added_us < b.added_us; });
+        add_lines();
 
         for (std::size_t i = 0; i < payments_.size(); ++i) {
             if (!payments_[i].stands()) continue;
@@ -37,12 +37,13 @@ class PaymentAllocator {
         for (std::size_t i = 0; i < payments_.size(); ++i) pay_own_lines(i);
         // A merge or a late entry must not give the money of a certified gift to a second one.
         pay_lines([](const Payment& payment, const Line& line) {
-            return payment.arrived_us() == line.certified_us;
+            return payment.arrived_us() == line.certified_us && !line.has_rejoined();
         });
         pay_lines([](const Payment& payment, const Line& line) {
-            return payment.arrived_us() < line.certified_us;
+            return payment.arrived_us() < line.certified_us && !line.has_rejoined();
         });
         pay_lines([](const Payment&, const Line&) { return true; });
+        spend_discounts();
         return result_;
     }
 
@@ -55,8 +56,17 @@ class PaymentAllocator {
     }
 
     std::int64_t time_of(const InvoiceLine& line) const {
-        if (is_of_lot(line.kind)) return sale_.ledger.lots.at(line.id).ended_us;
+        if (is_of_lot(line.kind)) {
+            const LedgerLot& lot = sale_.ledger.lots.at(line.id);
+            return std::max(lot.ended_us, lot.awarded_us);
+        }
         return line.order != 0 ? sale_.ledger.order(line.order).time_us : line.added_us;
+    }
+
+    std::int64_t joined_us(const InvoiceLine& line) const {
+        const std::int64_t stored_us =
+            is_of_lot(line.kind) ? sale_.ledger.lots.at(line.id).joined_us : line.joined_us;
+        return std::max(stored_us, time_of(line));
     }
 
     std::int64_t certified_us(const InvoiceLine& line) const {
@@ -76,17 +86,35 @@ class PaymentAllocator {
         });
     }
 
+    // From format 35 on, a line costs what it has added to the total, so the lines and the
+    // discounts add up to the total without a difference from rounding.
+    void add_lines() {
+        Charges position = position_of(sale_, buyer_);
+        unpaid_ = position.total();
+        if (sale_.ledger.has_one_allocation) {
+            std::ranges::stable_sort(position.lines, {}, [this](const InvoiceLine& line) {
+                return std::pair(joined_us(line), time_of(line));
+            });
+            for (const InvoiceLine& line : position.lines) {
+                if (is_for_bill(line)) discounts_ -= total_.add(line);
+            }
+        }
+        for (const InvoiceLine& line : position.lines) add_line(line);
+        std::ranges::stable_sort(result_.lines, {}, &Line::joined_us);
+    }
+
     // In a position, a premium directly follows the hammer price of its lot.
     void add_line(const InvoiceLine& charged) {
         if (charged.kind == LineKind::discount) return;
         if (charged.kind != LineKind::premium) {
-            result_.lines.push_back(
-                {charged.kind, charged.id, charged.order, time_of(charged), certified_us(charged)});
+            result_.lines.push_back({charged.kind, charged.id, charged.order, time_of(charged),
+                                     joined_us(charged), certified_us(charged)});
         }
         const std::int64_t step = sale_.details.currency.smallest_units();
         const auto gross = [&](Units net) { return net + tax_on(net, charged.tax, step); };
         Line& line = result_.lines.back();
-        line.open += gross(charged.units - reduction_of(buyer_, charged));
+        const InvoiceLine left = after_reductions(buyer_, charged);
+        line.open += sale_.ledger.has_one_allocation ? total_.add(left) : gross(left.units);
         if (charged.tax != 0) line.tolerance += step;
         if (line.order != 0) line.tolerance += step * taxed_lines_beside(line.order);
         if (line.order != 0 && sale_.ledger.order(line.order).is_prepaid) {
@@ -183,7 +211,7 @@ class PaymentAllocator {
     void pay_lines(bool (*may_pay)(const Payment&, const Line&)) {
         for (std::size_t i = 0; i < payments_.size(); ++i) {
             for (Line& line : result_.lines) {
-                if (may_pay(payments_[i], line) && line.added_us <= payments_[i].time_us &&
+                if (may_pay(payments_[i], line) && line.joined_us <= payments_[i].time_us &&
                     is_near(line.open, result_.uses[i].left, line.tolerance)) {
                     spend(i, line);
                 }
@@ -194,10 +222,22 @@ class PaymentAllocator {
         }
     }
 
+    void spend_discounts() {
+        for (Line& line : result_.lines) {
+            if (discounts_ <= 0 || line.is_paid()) continue;
+            const Units part = std::min(line.open, discounts_);
+            line.open -= part;
+            discounts_ -= part;
+            line.is_discounted = true;
+        }
+    }
+
     const Sale& sale_;
     const Party& buyer_;
     const std::vector<Payment>& payments_;
-    Units unpaid_ = 0;  // of the total, which includes the discounts on the whole bill
+    Units unpaid_ = 0;     // of the total, which includes the discounts on the whole bill
+    Units discounts_ = 0;  // on the whole bill, with tax; the part that covers no line yet
+    RunningTotal total_;
     Allocation result_;
 };
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -7,8 +8,8 @@
 
 #include "services/auction/book/sale/sale.h"
 
-// Which of a buyer's payments has paid for which line of her invoice. The dates of gifts and the
-// sources of refunds follow from it, so a changed result needs a new version of the format.
+// Which of a buyer's payments has paid for which line of her invoice. Everything that asks whether
+// a line is paid follows from it, so a changed result needs a new version of the format.
 namespace gavel::auction {
 
 struct Allocation {
@@ -18,12 +19,16 @@ struct Allocation {
         std::uint64_t id = 0;
         OrderId order = 0;
         std::int64_t added_us = 0;      // 0 for a line without an order from before format 28
+        std::int64_t joined_us = 0;     // the same, unless it has joined this bill later
         std::int64_t certified_us = 0;  // its date on a valid or waiting gift receipt; 0: none
         Units open = 0;                 // with tax, after the discounts that name it
         // Tax is rounded once for the whole bill, so this much may stay open on a paid line.
         std::int64_t tolerance = 0;
         std::vector<std::size_t> paid_by = {};  // positions in Party::payments
+        bool is_discounted = false;             // a discount on the whole bill covers some of it
 
+        // It was certified, but was unpaid at a later merge, so it has no claim to any payment.
+        bool has_rejoined() const { return joined_us > std::max(added_us, certified_us); }
         bool is_paid() const { return open <= tolerance; }
     };
     // What has become of a payment.
@@ -33,7 +38,7 @@ struct Allocation {
         Units left = 0;       // the part that is neither returned nor spent
     };
 
-    std::vector<Line> lines;      // the oldest first
+    std::vector<Line> lines;      // in the order in which they joined the bill
     std::vector<Use> uses;        // one for each of Party::payments
     std::int64_t settled_us = 0;  // the arrival of the last payment that the bill has needed
 
@@ -51,6 +56,8 @@ std::optional<std::int64_t> certified_time_of(const GiftLine& gift,
 // 2. otherwise the gifts that are certified for the time of its arrival, or for a later one,
 // 3. otherwise a line that was already on the bill and lacks exactly this amount,
 // 4. otherwise the oldest open lines.
+// From format 35 on, the discounts on the whole bill then cover the oldest lines that are still
+// open. A line that is added to the bill comes last, so it never makes another line unpaid.
 Allocation allocation_of(const Sale& sale, const Party& buyer);
 
 }  // namespace gavel::auction

@@ -27,9 +27,20 @@ struct GiftPortion {
     State state = State::fresh;
     const Gifts* earlier = nullptr;  // as its receipt states it; null for new gifts
     DueReceipt due = {};
+    const Gifts* before_undone_act = nullptr;  // if that act has corrected its receipt
 
+    // The gifts whose lines and share of the discounts it keeps. REQUIRES: it is not fresh
+    const Gifts& kept() const {
+        return before_undone_act != nullptr ? *before_undone_act : *earlier;
+    }
+    // Null if the line has not been part of it.
+    const GiftLine* find(const GiftLine& line) const {
+        const GiftLine* const same = earlier->find(line);
+        return same != nullptr ? same : kept().find(line);
+    }
     bool is_unchanged() const {
         return earlier != nullptr && earlier->discount == due.gifts.discount &&
+               due.gifts.lines.size() <= earlier->lines.size() &&
                has_unchanged_lines(*earlier, due.gifts);
     }
     std::pair<State, std::int64_t> rank() const {
@@ -50,36 +61,48 @@ bool is_paid_anew(const Party& buyer, const GiftReceipt& withdrawn, const GiftLi
 }
 
 // Returns the portions without their lines. A line belongs to the first one that had it before, and
-// otherwise to the last one.
-std::vector<GiftPortion> empty_portions(const Party& buyer) {
+// otherwise to the last one. A receipt that the undone act has withdrawn waits to be issued again.
+std::vector<GiftPortion> empty_portions(const Party& buyer, std::uint64_t undone_act) {
     std::vector<GiftPortion> portions;
     for (std::size_t i = 0; i < buyer.receipts.size(); ++i) {
         if (!buyer.receipts[i].is_in_force()) continue;
         portions.push_back({GiftPortion::State::in_force, &buyer.receipts[i].gifts, {{}, {i}, i}});
+        if (undone_act == 0 || buyer.receipts[i].act != undone_act) continue;
+        const auto corrected =
+            std::ranges::find(buyer.receipts, buyer.receipts[i].number, &GiftReceipt::replaced_by);
+        if (corrected != buyer.receipts.end())
+            portions.back().before_undone_act = &corrected->gifts;
     }
     for (const Gifts& gifts : buyer.waiting_receipts) {
         portions.push_back({GiftPortion::State::waiting, &gifts});
     }
     for (std::size_t i = buyer.receipts.size(); i-- > 0;) {
         if (buyer.receipts[i].replaced_by == 0) continue;
-        portions.push_back({GiftPortion::State::withdrawn, &buyer.receipts[i].gifts, {{}, {}, i}});
+        const auto next =
+            std::ranges::find(buyer.receipts, buyer.receipts[i].replaced_by, &GiftReceipt::number);
+        const bool returns =
+            undone_act != 0 && next != buyer.receipts.end() && next->act == undone_act;
+        portions.push_back({returns ? GiftPortion::State::waiting : GiftPortion::State::withdrawn,
+                            &buyer.receipts[i].gifts,
+                            {{}, {}, i}});
     }
     portions.emplace_back();
     return portions;
 }
 
 // Returns the portions with their lines, in the order of their ranks.
-std::vector<GiftPortion> portions_of(const Party& buyer, const Gifts& dated) {
-    std::vector<GiftPortion> portions = empty_portions(buyer);
+std::vector<GiftPortion> portions_of(const Party& buyer, const Gifts& dated,
+                                     std::uint64_t undone_act) {
+    std::vector<GiftPortion> portions = empty_portions(buyer, undone_act);
     for (GiftLine line : dated.lines) {
-        GiftPortion& portion = *std::find_if(
-            portions.begin(), portions.end() - 1,
-            [&line](const GiftPortion& one) { return one.earlier->find(line) != nullptr; });
+        GiftPortion& portion =
+            *std::find_if(portions.begin(), portions.end() - 1,
+                          [&line](const GiftPortion& one) { return one.find(line) != nullptr; });
         const bool keeps_date =
             portion.state == GiftPortion::State::withdrawn
                 ? !is_paid_anew(buyer, buyer.receipts[*portion.due.named_as], line)
                 : portion.state != GiftPortion::State::fresh;
-        if (keeps_date) line.time_us = portion.earlier->find(line)->time_us;
+        if (keeps_date) line.time_us = portion.find(line)->time_us;
         if (mutated("corrections_redate_gifts")) line.time_us = buyer.payments.back().time_us;
         portion.due.gifts.lines.push_back(std::move(line));
     }
@@ -112,8 +135,8 @@ void share_discount(std::vector<GiftPortion>& portions, const Party& buyer, Unit
     };
     for (GiftPortion& portion : portions) {
         if (portion.earlier == nullptr) continue;
-        add(portion.due.gifts, std::min(portion.earlier->discount, portion.due.gifts.gift()));
-        portion.due.gifts.discount_lines = portion.earlier->discount_lines;
+        add(portion.due.gifts, std::min(portion.kept().discount, portion.due.gifts.gift()));
+        portion.due.gifts.discount_lines = portion.kept().discount_lines;
     }
     for (GiftPortion& portion : portions) {
         if (rest >= 0) break;
@@ -131,18 +154,30 @@ void share_discount(std::vector<GiftPortion>& portions, const Party& buyer, Unit
     }
 }
 
+// Withdraws the receipts that the act has added. A correction is not such a receipt.
+void drop_receipts_of(std::uint64_t act, std::vector<GiftPortion>& portions, const Party& buyer) {
+    for (GiftPortion& portion : portions) {
+        if (portion.state == GiftPortion::State::in_force && portion.before_undone_act == nullptr &&
+            buyer.receipts[portion.due.replaces.front()].act == act) {
+            portion.due.gifts = {};
+        }
+    }
+}
+
 // While an invoice is open, it gets no new receipts, and keeps only those that its payments cover.
 // Those whose cost has risen count last, so that a higher price on one does not withdraw another.
-// So do those whose own payment went back.
-void drop_unpaid(std::vector<GiftPortion>& portions, Units paid, const GiftDates& dates) {
+// So do those whose own payment went back, and after an undo those that wait for a name, since the
+// undone act may have added them.
+void drop_unpaid(std::vector<GiftPortion>& portions, Units paid, const GiftDates& dates,
+                 bool is_undo) {
     std::erase_if(portions,
                   [](const auto& one) { return one.state > GiftPortion::State::waiting; });
     std::stable_partition(portions.begin(), portions.end(), [&dates](const GiftPortion& one) {
         return std::ranges::all_of(one.due.gifts.lines,
                                    [&dates](const GiftLine& line) { return dates.is_paid(line); });
     });
-    std::stable_partition(portions.begin(), portions.end(), [](const GiftPortion& one) {
-        return one.due.gifts.cost() <= one.earlier->cost();
+    std::stable_partition(portions.begin(), portions.end(), [is_undo](const GiftPortion& one) {
+        return one.due.gifts.cost() <= one.kept().cost() && (!is_undo || one.due.named_as);
     });
     for (GiftPortion& portion : portions) {
         Gifts& gifts = portion.due.gifts;
@@ -175,14 +210,17 @@ bool precedes_on_invoice(const GiftLine& a, const GiftLine& b) {
 
 }  // namespace
 
-std::vector<DueReceipt> due_receipts(const Sale& sale, const Party& buyer,
-                                     std::int64_t donated_us) {
+std::vector<DueReceipt> due_receipts(const Sale& sale, const Party& buyer, std::int64_t donated_us,
+                                     std::uint64_t undone_act) {
     Gifts now = gifts_of(sale, buyer);
     const GiftDates dates(sale, buyer, donated_us, true);
     for (GiftLine& line : now.lines) line.time_us = dates.time_of(line);
-    std::vector<GiftPortion> portions = portions_of(buyer, now);
+    std::vector<GiftPortion> portions = portions_of(buyer, now, undone_act);
     share_discount(portions, buyer, now.discount);
-    if (balance_of(sale, buyer) > 0) drop_unpaid(portions, sum_of(buyer.payments), dates);
+    if (balance_of(sale, buyer) > 0) {
+        if (undone_act != 0) drop_receipts_of(undone_act, portions, buyer);
+        drop_unpaid(portions, sum_of(buyer.payments), dates, undone_act != 0);
+    }
 
     std::vector<DueReceipt> due;
     for (GiftPortion& portion : portions) {

@@ -14,7 +14,10 @@ namespace gavel::auction {
 // amounts.
 //
 // `donated_us` is the time of a new donation that a credit pays; 0: a payment came after it.
-std::vector<DueReceipt> due_receipts(const Sale& sale, const Party& buyer, std::int64_t donated_us);
+// `undone_act` is the act that has just been taken back, or 0. Even if the invoice is open, the
+// receipts that this act has added are then withdrawn, and those that it has withdrawn return.
+std::vector<DueReceipt> due_receipts(const Sale& sale, const Party& buyer, std::int64_t donated_us,
+                                     std::uint64_t undone_act = 0);
 
 // The receipts that replace all those in force when the desk asks for it. With `renames`, they take
 // the buyer's present name, and those of the same year are joined.

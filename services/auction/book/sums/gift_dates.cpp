@@ -40,7 +40,7 @@ std::int64_t GiftDates::time_of(const GiftLine& gift) const {
         return std::max(settled_us(), gift.time_us != 0 ? gift.time_us : donated_us_);
     }
     // A line that a discount has completed counts as paid with the whole bill.
-    std::int64_t arrived_us = line->is_paid() ? 0 : settled_us();
+    std::int64_t arrived_us = line->is_paid() && !line->is_discounted ? 0 : settled_us();
     std::int64_t entered_us = 0;
     for (const std::size_t position : line->paid_by) {
         arrived_us = std::max(arrived_us, buyer_.payments[position].arrived_us());

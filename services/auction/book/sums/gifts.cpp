@@ -2,24 +2,17 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <utility>
 
 #include "services/auction/book/sums/gift_dates.h"
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/purchases.h"
 #include "services/auction/book/sums/reductions.h"
 #include "services/contract/limits.h"
 
 namespace gavel::auction {
 namespace {
-
-// Returns the part of a sold lot's price that goes to its consignor. Only the commission is
-// deducted, not the tax on it, because the house does not keep that tax either.
-std::int64_t passed_on(const Sale& sale, const LedgerLot& lot) {
-    if (lot.consignor.is_nobody()) return 0;
-    const Tiers& tiers = commission_of(sale, sale.ledger.party(lot.consignor));
-    return lot.price_units - commission_on(lot.price_units, tiers, sale.details.fees,
-                                           sale.details.currency.smallest_units());
-}
 
 // Returns the part of an order's remaining amount that pays for the units which the buyer still
 // has. The rest is a fee that the house has kept of the returned units.
@@ -40,6 +33,40 @@ std::int64_t cost_of_kept_units(const Sale& sale, const Party& buyer, const Invo
     return cost;
 }
 
+// True for a free ticket that came with a gift. The giver has received it in return, so her receipt
+// must list it.
+bool came_with_gift(const Sale& sale, const Party& buyer, OrderId id) {
+    const Ledger& ledger = sale.ledger;
+    const Order& ticket = ledger.order(id);
+    if (!ticket.offsets_gifts || sale.items.at(ticket.item).details.value == 0) return false;
+    return std::ranges::any_of(buyer.free_lines, [&](const InvoiceLine& line) {
+        return line.kind == LineKind::gift && ledger.order(line.order).returned == 0 &&
+               purchase_of(ledger, line.order) == purchase_of(ledger, id);
+    });
+}
+
+// What goods are worth above their price is paid by the gifts of the same purchase.
+void offset_gifts(Gifts& gifts, const Ledger& ledger, const Party& buyer) {
+    const auto purchase_behind = [&](const GiftLine& line) -> OrderId {
+        const OrderId id = std::ranges::find(buyer.free_lines, line.id, &InvoiceLine::id)->order;
+        return ledger.order(id).offsets_gifts ? purchase_of(ledger, id) : 0;
+    };
+    std::map<OrderId, Units> excess;
+    for (const GiftLine& line : gifts.lines) {
+        if (line.kind != LineKind::item || line.value <= line.units) continue;
+        if (const OrderId purchase = purchase_behind(line)) {
+            excess[purchase] += line.value.value_or(0) - line.units;
+        }
+    }
+    for (GiftLine& line : gifts.lines) {
+        if (line.kind != LineKind::gift || excess.empty()) continue;
+        Units& left = excess[purchase_behind(line)];
+        const auto part = static_cast<std::int64_t>(std::min<Units>(left, line.gift));
+        line.gift -= part;
+        left -= part;
+    }
+}
+
 Gifts gifts_in(const Sale& sale, const Party& buyer, bool leaves_out_consignors) {
     Gifts gifts;
     for (const InvoiceLine& charged : position_of(sale, buyer).lines) {
@@ -57,7 +84,7 @@ Gifts gifts_in(const Sale& sale, const Party& buyer, bool leaves_out_consignors)
             if (leaves_out_consignors) not_kept = passed_on(sale, lot);
         } else if (charged.order != 0) {
             const Order& order = sale.ledger.order(charged.order);
-            if (order.amount == 0) continue;  // a free ticket
+            if (order.amount == 0 && !came_with_gift(sale, buyer, charged.order)) continue;
             if (order.standing_quantity() == 0 &&
                 (buyer.has_separate_receipts || order.standing_amount() == 0)) {
                 continue;
@@ -82,10 +109,18 @@ Gifts gifts_in(const Sale& sale, const Party& buyer, bool leaves_out_consignors)
         }
         gifts.lines.push_back(std::move(line));
     }
+    offset_gifts(gifts, sale.ledger, buyer);
     return gifts;
 }
 
 }  // namespace
+
+std::int64_t passed_on(const Sale& sale, const LedgerLot& lot) {
+    if (lot.consignor.is_nobody()) return 0;
+    const Tiers& tiers = commission_of(sale, sale.ledger.party(lot.consignor));
+    return lot.price_units - commission_on(lot.price_units, tiers, sale.details.fees,
+                                           sale.details.currency.smallest_units());
+}
 
 Gifts gifts_of(const Sale& sale, const Party& buyer) {
     Gifts gifts = gifts_in(sale, buyer, true);

@@ -9,6 +9,10 @@
 // What a buyer has given, and which receipt that needs.
 namespace gavel::auction {
 
+// Returns the part of a sold lot's price that goes to its consignor. Only the commission is
+// deducted, not the tax on it, because the house does not keep that tax either.
+std::int64_t passed_on(const Sale& sale, const LedgerLot& lot);
+
 // The gifts on the invoice as it is now, paid or not. For a consigned lot, only the part that the
 // house keeps can be a gift. A fee that the house keeps of returned units is not a gift.
 Gifts gifts_of(const Sale& sale, const Party& buyer);

@@ -95,7 +95,10 @@ Charges position_of(const Sale& sale, const Party& buyer) {
         add_lot_lines(lines, sale, buyer, id);
     }
     for (InvoiceLine line : buyer.free_lines) {
-        if (buyer.is_exempt) line.tax = 0;
+        if (buyer.is_exempt) {
+            line.tax = 0;
+            line.included_tax.reset();
+        }
         lines.push_back(line);
     }
     return with_tax(std::move(lines), step_of(sale));
@@ -145,40 +148,10 @@ Proceeds proceeds_of(const Sale& sale, const Party& consignor) {
     return proceeds_in(position_of(sale, consignor, Side::consignor));
 }
 
-std::map<AuctionId, LotShare> shares_of(const Sale& sale, const Party& buyer) {
-    std::map<AuctionId, LotShare> shares;
-    Units left = std::max<Units>(balance_of(sale, buyer), 0);
-    const std::vector<AuctionId> ids = in_catalogue_order(sale, buyer.bought);
-    LotShare* first_open = nullptr;
-    for (auto id = ids.rbegin(); id != ids.rend(); ++id) {
-        std::vector<InvoiceLine> lines;
-        add_lot_lines(lines, sale, buyer, *id);
-        LotShare& share = shares[*id];
-        share.cost = with_tax(std::move(lines), step_of(sale)).total();
-        share.paid_us = sale.ledger.lots.at(*id).marked_us;
-        if (share.paid_us != 0) continue;
-        share.owed = std::min(share.cost, left);
-        left -= share.owed;
-        first_open = &share;
-        // If nothing is owed although there is no payment, a discount has covered the lot.
-        if (share.owed == 0)
-            share.paid_us = buyer.payments.empty() ? sale.ledger.lots.at(*id).ended_us
-                                                   : buyer.payments.back().time_us;
-    }
-    if (left == 0 || ids.empty()) return shares;
-    // The rest is owed for free lines. If all lots were already marked as paid when such a line was
-    // added, the first lot counts as unpaid again.
-    if (first_open == nullptr) first_open = &shares[ids.front()];
-    first_open->owed += left;
-    first_open->paid_us = 0;
-    return shares;
-}
-
-bool is_taken(const Sale& sale, AuctionId id) {
-    const auto lot = sale.ledger.lots.find(id);
-    if (lot == sale.ledger.lots.end() || lot->second.buyer.is_nobody()) return false;
-    return lot->second.collected_us != 0 || lot->second.marked_us != 0 ||
-           shares_of(sale, sale.ledger.party(lot->second.buyer)).at(id).paid_us != 0;
+Units cost_of_lot(const Sale& sale, const Party& buyer, AuctionId id) {
+    std::vector<InvoiceLine> lines;
+    add_lot_lines(lines, sale, buyer, id);
+    return with_tax(std::move(lines), step_of(sale)).total();
 }
 
 SaleReport report_of(const Sale& sale) {

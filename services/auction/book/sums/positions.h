@@ -30,18 +30,8 @@ Units balance_of(const Sale& sale, const Party& buyer);
 const Tiers& commission_of(const Sale& sale, const Party& consignor);
 Proceeds proceeds_of(const Sale& sale, const Party& consignor);
 
-// A lot as the settlement shows it, which knows only paid and unpaid lots.
-struct LotShare {
-    Units cost = 0;            // with premium and tax
-    Units owed = 0;            // its share of the buyer's balance
-    std::int64_t paid_us = 0;  // 0: it is not paid
-};
-// Payments cover the lots in catalogue order, after those that are marked as paid. The first open
-// lot also bears the free lines, so the shares add up to the balance.
-std::map<AuctionId, LotShare> shares_of(const Sale& sale, const Party& buyer);
-
-// The lot of this sale is paid or collected.
-bool is_taken(const Sale& sale, AuctionId id);
+// What one of the buyer's lots costs, with premium and tax, and before discounts.
+Units cost_of_lot(const Sale& sale, const Party& buyer, AuctionId id);
 
 // The treasurer's sums. total = consignors.total() + income + all tax + free lines
 struct SaleReport {

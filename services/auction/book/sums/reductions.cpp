@@ -35,6 +35,15 @@ std::int64_t reduction_of(const Party& buyer, const InvoiceLine& line) {
     return sum;
 }
 
+InvoiceLine after_reductions(const Party& buyer, InvoiceLine line) {
+    for (const InvoiceLine& discount : buyer.free_lines) {
+        if (!is_named_by(line, discount.reduces)) continue;
+        line.units += discount.units;
+        if (line.included_tax) *line.included_tax += discount.included_tax.value_or(0);
+    }
+    return line;
+}
+
 std::string text_of_units(const Ledger& ledger, const InvoiceLine& line, std::int64_t quantity) {
     const std::size_t name_from = times_text(ledger.order(line.order).quantity).size();
     return times_text(quantity) + line.text.substr(name_from);

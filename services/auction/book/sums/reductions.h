@@ -14,8 +14,10 @@ bool is_named_by(const InvoiceLine& line, const ReducedLine& reduced);
 bool is_for_bill(const InvoiceLine& line);
 // Null if the discount is for the whole bill, or the lines lack the one that it names.
 const InvoiceLine* find_reduced(const std::vector<InvoiceLine>& lines, const ReducedLine& reduced);
-// The sum of the buyer's discounts that name this line; positive.
+// The sum of the buyer's discounts that name this line, without tax; positive.
 std::int64_t reduction_of(const Party& buyer, const InvoiceLine& line);
+// The line as these discounts have left it.
+InvoiceLine after_reductions(const Party& buyer, InvoiceLine line);
 // The text of an order's line for another quantity, like "2 × Seat".
 std::string text_of_units(const Ledger& ledger, const InvoiceLine& line, std::int64_t quantity);
 

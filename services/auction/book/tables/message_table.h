@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -26,6 +27,10 @@ struct InvoiceMessage {
     }
 };
 
+void fields(Is<UndoneEntry> auto& entry, auto& codec) {
+    codec(entry.id, entry.kind, entry.method, entry.time_us, entry.by);
+}
+
 // Messages that follow from no public event: reminders and invoices. The notifier reads them beside
 // the feed, and delivers them like other notices. They are kept for as long as it may attempt
 // delivery. Part of the book.
@@ -42,6 +47,7 @@ class MessageTable {
         // Of an announcement. Only its entry of the kind `ticket_announcement` has them.
         std::string subject = {};
         std::string text = {};
+        std::optional<UndoneEntry> undone = {};  // as in Notice, for a single message
         bool operator==(const Messages&) const = default;
         friend void fields(Is<Messages> auto& messages, auto& codec) {
             codec(messages.index, messages.time_us, messages.kind, messages.accounts);
@@ -49,7 +55,8 @@ class MessageTable {
                            field<2, 19>(messages.invoices),     //
                            field<3, 30>(messages.provider_id),  //
                            field<4, 33>(messages.subject),      //
-                           field<5, 33>(messages.text));
+                           field<5, 33>(messages.text),         //
+                           field<6, 35>(messages.undone));
         }
     };
 

@@ -36,6 +36,7 @@ void each_marked_value(Is<LineMark> auto& line, const auto& visit) {
     visit("shows_name", line.shows_name);
     visit("by_desk", line.is_by_desk);
     visit("seats", line.seats);
+    visit("includes_tax", line.includes_tax);
 }
 
 void each_marked_value(Is<BillMarks> auto& bill, const auto& visit) {

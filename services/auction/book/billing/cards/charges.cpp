@@ -8,6 +8,7 @@
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/billing/marking.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/sums/allocation.h"
 #include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
 
@@ -23,6 +24,20 @@ bool has_undecided_charge(const Sale& sale, const AccountTable& accounts, Accoun
         }
     }
     return false;
+}
+
+// Before format 35, a discount does not record its refund. But the refund of an order's line
+// records that order, and always has a discount.
+bool may_reopen_debt(const Party& buyer, const Payment& entry) {
+    if (entry.units > 0 || !entry.stands()) return false;
+    const bool has_discount =
+        entry.act == 0 ? entry.order != 0
+                       : std::ranges::count(buyer.free_lines, entry.act, &InvoiceLine::act) != 0;
+    if (has_discount) return false;
+    if (entry.provider_id.empty()) return true;
+    const Payment* const reversal =
+        buyer.payment_of_provider(entry.provider_id + std::string(reversal_suffix));
+    return reversal == nullptr || reversal->units != -entry.units;
 }
 
 // Removes earlier skipped charges, so that repeated requests do not fill the ledger.
@@ -94,7 +109,9 @@ std::string obstacle_to_charge(const Sale& sale, const AccountTable& accounts,
     if (delivery_state(sale, buyer) == DeliveryState::needs_postage) {
         return charge_reason::postage_pending;
     }
-    if (balance_of(sale, buyer) != wanted.units) return charge_reason::amount_changed;
+    const std::int64_t seen = wanted.balance_units != 0 ? wanted.balance_units : wanted.units;
+    if (balance_of(sale, buyer) != seen || wanted.units > seen)
+        return charge_reason::amount_changed;
     if (card == nullptr || card->is_live != is_live) return charge_reason::no_card;
     // Cards have these final states only from format 28 on.
     if (card->state >= CardState::deleted) return charge_reason::card_unusable;
@@ -124,14 +141,21 @@ bool has_lines_of_desk(const Party& buyer) {
     return donated > buyer.own_donations;
 }
 
-bool has_standing_refund(const Party& buyer) {
-    return std::ranges::any_of(buyer.payments, [&buyer](const Payment& one) {
-        if (one.units > 0 || !one.stands()) return false;
-        if (one.provider_id.empty()) return true;
-        const Payment* const reversal =
-            buyer.payment_of_provider(one.provider_id + std::string(reversal_suffix));
-        return reversal == nullptr || reversal->units != -one.units;
-    });
+// A refund cannot have reopened a line that was added after it.
+Units reopened_by_refunds(const Sale& sale, const Party& buyer) {
+    Units refunded = 0;
+    std::int64_t last_us = 0;
+    for (const Payment& one : buyer.payments) {
+        if (!may_reopen_debt(buyer, one)) continue;
+        refunded -= one.units;
+        last_us = std::max(last_us, one.time_us);
+    }
+    if (refunded == 0) return 0;
+    Units open = 0;
+    for (const Allocation::Line& line : allocation_of(sale, buyer).lines) {
+        if (line.added_us <= last_us && !line.is_paid()) open += line.open;
+    }
+    return std::min({refunded, open, std::max<Units>(balance_of(sale, buyer), 0)});
 }
 
 const CardCharge* last_charge(const Party& buyer) {

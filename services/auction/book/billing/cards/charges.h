@@ -49,9 +49,9 @@ std::string obstacle_to_charge(const Sale& sale, const AccountTable& accounts,
 // The desk has added a line whose amount it was free to choose.
 bool has_lines_of_desk(const Party& buyer);
 
-// Money has gone back to the buyer, which may be why her bill is open. An undo does not count, and
-// neither does a refund that the desk has undone or the provider has reversed.
-bool has_standing_refund(const Party& buyer);
+// The part of the buyer's balance that is open because money went back to her. An undo does not
+// count, and neither does a refund that has lowered a price, or that was undone or reversed.
+Units reopened_by_refunds(const Sale& sale, const Party& buyer);
 
 // The buyer's last charge that was not skipped; null if there is none.
 const CardCharge* last_charge(const Party& buyer);

@@ -17,7 +17,7 @@ constexpr std::size_t discounts_of_mark = 2;
 
 bool is_marked_line(const Sale& sale, const Party& buyer, const InvoiceLine& line,
                     const LineMark& mark) {
-    return line.kind == mark.kind && line.units == mark.units &&
+    return line.kind == mark.kind && (mark.includes_tax || line.units == mark.units) &&
            mark.is_same_line(mark_of_line(sale, buyer, line));
 }
 
@@ -70,7 +70,8 @@ void restore_order(Sale& sale, const std::string& buyer, const LineMark& mark,
                                   .is_prepaid = mark.is_prepaid,
                                   .first_id = static_cast<OrderId>(mark.id),
                                   .seats = mark.seats,
-                                  .is_due_at_door = !mark.is_prepaid && sale.sells_at_door(item)};
+                                  .is_due_at_door = !mark.is_prepaid && sale.sells_at_door(item),
+                                  .included_rate = mark.includes_tax ? mark.tax : 0};
     charge_order(sale, id, mark.shows_name, context);
     sale.ledger.change(buyer, context.index).free_lines.back().tax = mark.tax;
 }
@@ -160,7 +161,7 @@ void release_units(Sale& sale, FoundLine& line) {
 bool is_entered_again(const Sale& sale, const Party& buyer, const LineMark& mark,
                       std::int64_t paid_us) {
     return std::ranges::any_of(buyer.free_lines, [&](const InvoiceLine& line) {
-        if (line.kind != mark.kind || line.units != mark.units) return false;
+        if (line.kind != mark.kind || line.priced_units() != mark.units) return false;
         if (line.order == 0) return line.added_us > paid_us;
         const Order& order = sale.ledger.order(line.order);
         return order.item == mark.item && order.time_us > mark.time_us && order.first_id == 0 &&
@@ -183,6 +184,7 @@ void restore_line(Sale& sale, const std::string& buyer, FoundLine& line,
         Party& donor = sale.ledger.change(buyer, context.index);
         add_lines(sale, donor, {{LineKind::donation, 0, mark.units, mark.tax}}, context);
         donor.free_lines.back().added_us = mark.time_us;
+        if (sale.ledger.has_one_allocation) donor.free_lines.back().joined_us = context.unix_us;
     }
     reduce_as_marked(sale, buyer, mark, context);
 }

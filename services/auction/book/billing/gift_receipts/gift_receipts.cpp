@@ -38,7 +38,8 @@ InvoiceMessage issue_receipt(Sale& sale, Party& buyer, DueReceipt due,
                      .bidder = buyer.bidder,
                      .profile = keep_profile(sale.ledger, context.settings),
                      .sale_name = sale.details.name,
-                     .time_zone = sale.details.time_zone};
+                     .time_zone = sale.details.time_zone,
+                     .act = context.act()};
     for (const std::size_t replaced : due.replaces) {
         buyer.receipts[replaced].replaced_by = next.number;
     }
@@ -55,6 +56,16 @@ InvoiceMessage issue_receipt(Sale& sale, Party& buyer, DueReceipt due,
     return message_about(buyer, issued.number, issued.gifts.gift());
 }
 
+// The act whose payment this entry of the log has taken back from the buyer; 0 if there is none.
+std::uint64_t act_just_undone(const Party& buyer, const BillingContext& context) {
+    const std::vector<Payment>& payments = buyer.payments;
+    if (payments.empty() || payments.back().act != context.index) return 0;
+    for (std::size_t i = 0; i < payments.size() && payments.back().undoes != 0; ++i) {
+        if (buyer.id_of_entry(Side::buyer, i) == payments.back().undoes) return payments[i].act;
+    }
+    return 0;
+}
+
 // Issues the buyer's due receipts, and appends their messages. Those that would have no name wait
 // for it, unless the account is deleted and will never have one.
 void issue_due_receipts(Sale& sale, Party& buyer, std::int64_t donated_us,
@@ -66,7 +77,8 @@ void issue_due_receipts(Sale& sale, Party& buyer, std::int64_t donated_us,
         }
         return;
     }
-    std::vector<DueReceipt> all = due_receipts(sale, buyer, donated_us);
+    std::vector<DueReceipt> all =
+        due_receipts(sale, buyer, donated_us, act_just_undone(buyer, context));
     buyer.waiting_receipts.clear();
     const Account* const giver = giver_behind(buyer, context.accounts);
     for (DueReceipt& due : all) {

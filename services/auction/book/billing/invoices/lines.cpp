@@ -32,11 +32,13 @@ bool is_over_own_limit(const Sale& sale, const AddInvoiceLine& add, const Billin
 }
 
 // The newest line is one for shipping. It counts as postage if a parcel may still be sent.
-void note_as_postage(const Sale& sale, Party& buyer) {
+void note_as_postage(const Sale& sale, Party& buyer, const std::string& address_key) {
     const DeliveryState state = delivery_state(sale, buyer);
     if (state != DeliveryState::unchosen && !is_parcel_due(state)) return;
     buyer.delivery.postage_lines.insert(buyer.last_free_line);
-    if (is_parcel_due(state)) buyer.delivery.priced_lots = lots_to_hand_over(sale, buyer);
+    if (!is_parcel_due(state)) return;
+    buyer.delivery.priced_lots = lots_to_hand_over(sale, buyer);
+    buyer.delivery.address_key = address_key;
 }
 
 }  // namespace
@@ -63,7 +65,7 @@ Outcome decide(Sale& sale, const AddInvoiceLine& add, const BillingContext& cont
             party.own_donations += add.amount.units;
         }
         add_lines(sale, party, std::move(lines), context);
-        if (add.kind == LineKind::shipping) note_as_postage(sale, party);
+        if (add.kind == LineKind::shipping) note_as_postage(sale, party, add.address_key);
     } else {
         party.fee_lines.emplace_back(std::move(lines.front())).id = ++party.last_free_line;
     }

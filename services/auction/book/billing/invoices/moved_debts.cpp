@@ -6,6 +6,7 @@
 
 #include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/billing/invoices/documents.h"
+#include "services/auction/book/sums/allocation.h"
 #include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
 
@@ -85,7 +86,12 @@ void renumber_refunds(CardTable& cards, SaleId sale, const Party& merged, const 
     }
 }
 
-void move_payments(std::vector<Payment>& from, std::vector<Payment>& to) {
+void move_payments(Party& merged, Party& holder, Side side, const BillingContext& context) {
+    std::vector<Payment>& from = merged.entries(side);
+    std::vector<Payment>& to = holder.entries(side);
+    for (std::size_t i = 0; i < from.size() && context.has_acts(); ++i) {
+        from[i].moved_id = merged.id_of_entry(side, i);
+    }
     for (Payment& payment : std::exchange(from, {})) to.push_back(std::move(payment));
     std::stable_sort(to.begin(), to.end(),
                      [](const Payment& a, const Payment& b) { return a.time_us < b.time_us; });
@@ -94,13 +100,33 @@ void move_payments(std::vector<Payment>& from, std::vector<Payment>& to) {
 // If both have lots to send, their parcel is a new one, and needs its postage again.
 void move_delivery(Delivery merged, Delivery& holder, const NewIds& ids) {
     holder.method = std::max(holder.method, merged.method);
-    if (holder.priced_lots.empty()) holder.priced_lots = std::move(merged.priced_lots);
+    if (holder.priced_lots.empty()) {
+        holder.priced_lots = std::move(merged.priced_lots);
+        holder.address_key = merged.address_key;
+    }
     for (const std::uint64_t line : merged.postage_lines) holder.postage_lines.insert(ids.at(line));
     for (Parcel& parcel : merged.parcels) holder.parcels.push_back(std::move(parcel));
     std::ranges::sort(holder.parcels, {}, &Parcel::id);
 }
 
+// The unpaid lines of both accounts join the common bill now. They then come after all paid lines,
+// so that neither account's debts take the money that has paid a line of the other.
+void rejoin_unpaid_lines(Sale& sale, Party& buyer, std::int64_t now_us) {
+    for (const Allocation::Line& line : allocation_of(sale, buyer).lines) {
+        if (line.is_paid()) continue;
+        if (is_of_lot(line.kind)) {
+            sale.ledger.lots.at(line.id).joined_us = now_us;
+        } else {
+            std::ranges::find(buyer.free_lines, line.id, &InvoiceLine::id)->joined_us = now_us;
+        }
+    }
+}
+
 void move_purchases(Sale& sale, Party& merged, Party& holder, const BillingContext& context) {
+    if (sale.ledger.has_one_allocation) {
+        rejoin_unpaid_lines(sale, merged, context.unix_us);
+        rejoin_unpaid_lines(sale, holder, context.unix_us);
+    }
     for (const AuctionId id : merged.bought)
         sale.ledger.lots.at(id).buyer = PartyId::of(holder.bidder);
     holder.bought.merge(merged.bought);
@@ -111,7 +137,7 @@ void move_purchases(Sale& sale, Party& merged, Party& holder, const BillingConte
     holder.own_donations += std::exchange(merged.own_donations, 0);
     if (merged.was_open) holder.was_open = true;
     if (merged.has_held_receipts) holder.has_held_receipts = true;
-    move_payments(merged.payments, holder.payments);
+    move_payments(merged, holder, Side::buyer, context);
     if (std::exchange(merged.is_exempt, false)) holder.is_exempt = true;
     if (holder.exemption.empty()) holder.exemption = merged.exemption;
     merged.exemption.clear();
@@ -123,7 +149,7 @@ void move_consignments(Sale& sale, Party& merged, Party& holder, const BillingCo
         sale.ledger.lots.at(id).consignor = PartyId::of(holder.bidder);
     holder.consigned.merge(merged.consigned);
     move_lines(&Party::fee_lines, merged, holder, context);
-    move_payments(merged.payouts, holder.payouts);
+    move_payments(merged, holder, Side::consignor, context);
     if (!holder.commission) holder.commission = merged.commission;
     merged.commission.reset();
 }

@@ -31,6 +31,7 @@ OutcomeCode choose_delivery(Sale& sale, const Party& known, Delivery::Method met
     if (method == Delivery::Method::collect) remove_postage(sale, buyer, context);
     buyer.delivery.method = method;
     buyer.delivery.priced_lots.clear();
+    buyer.delivery.address_key.clear();
     return OutcomeCode::accepted;
 }
 
@@ -58,10 +59,11 @@ OutcomeCode set_postage(Sale& sale, const Party& known, const ChangeDelivery& ch
     if (is_new) remove_postage(sale, buyer, context);
     if (adds_line) buyer.delivery.postage_lines.insert(added);
     buyer.delivery.priced_lots = lots_to_hand_over(sale, buyer);
+    buyer.delivery.address_key = change.address_key;
     return OutcomeCode::accepted;
 }
 
-OutcomeCode send_parcel(Sale& sale, const Party& known, const std::string& tracking,
+OutcomeCode send_parcel(Sale& sale, const Party& known, const ChangeDelivery& change,
                         const BillingContext& context) {
     const DeliveryState state = delivery_state(sale, known);
     if (state == DeliveryState::needs_postage) return OutcomeCode::postage_pending;
@@ -72,11 +74,13 @@ OutcomeCode send_parcel(Sale& sale, const Party& known, const std::string& track
     for (const AuctionId id : delivery.priced_lots) {
         sale.ledger.lots.at(id).collected_us = context.unix_us;
     }
-    delivery.parcels.push_back(
-        {context.index, context.unix_us, std::exchange(delivery.priced_lots, {}), tracking});
+    delivery.parcels.push_back({context.index, context.unix_us,
+                                std::exchange(delivery.priced_lots, {}), change.tracking,
+                                change.address_key});
     queue_messages(Notice::Kind::parcel_sent, sale,
                    {message_about(buyer, context.index, postage_of(buyer))}, context);
     delivery.postage_lines.clear();
+    delivery.address_key.clear();
     return OutcomeCode::accepted;
 }
 
@@ -93,7 +97,15 @@ Outcome decide(Sale& sale, const ChangeDelivery& change, const BillingContext& c
             return {.code = set_postage(sale, known, change, context)};
         case ChangeDelivery::Step::send: break;
     }
-    return {.code = send_parcel(sale, known, change.tracking, context)};
+    return {.code = send_parcel(sale, known, change, context)};
+}
+
+void note_new_address(Sale& sale, AccountNumber holder, const BillingContext& context) {
+    for (const AccountNumber number : context.accounts.numbers_of(holder)) {
+        const Party& buyer = sale.ledger.party({number});
+        if (is_parcel_due(delivery_state(sale, buyer)))
+            sale.ledger.change(buyer.bidder, context.index);
+    }
 }
 
 }  // namespace gavel::auction

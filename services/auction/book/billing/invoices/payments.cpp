@@ -9,8 +9,10 @@
 #include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/billing/invoices/documents.h"
 #include "services/auction/book/billing/invoices/lines.h"
+#include "services/auction/book/billing/invoices/undoing.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/billing/orders/confirmations.h"
+#include "services/auction/book/sums/lot_shares.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/reductions.h"
 
@@ -36,12 +38,12 @@ std::optional<std::size_t> entry_to_undo(const std::vector<Payment>& entries, st
     return std::nullopt;
 }
 
-// Pairs `undo`, which is one of `entries`, with the entry that it takes back, if there is one.
-void pair_undo(std::vector<Payment>& entries, Payment& undo) {
-    const auto position = entry_to_undo(entries, undo.units, undo.method);
-    if (!position) return;
-    entries[*position].standing = Payment::Standing::undone;
-    undo.standing = Payment::Standing::undo;
+// Pairs the party's last entry with the one that it takes back, if there is one.
+std::optional<UndoneEntry> pair_with_opposite(const Sale& sale, Party& party, Side side,
+                                              const BillingContext& context) {
+    const Payment& undo = party.entries(side).back();
+    const auto position = entry_to_undo(party.entries(side), undo.units, undo.method);
+    return position ? pair_undo(sale, party, side, *position, context) : std::nullopt;
 }
 
 void keep_provider_id(CardTable& cards, const RecordPayment& payment) {
@@ -113,6 +115,27 @@ std::optional<OutcomeCode> refusal_of_part(const Sale& sale,
     return refusal_of_payment(sale, part_for(other, whole), cards, /*allows_reversal=*/false);
 }
 
+bool is_on_paid_invoices(const Ledger& ledger, const RecordPayment& payment, AuctionId lot) {
+    const auto has_bought = [&](const std::string& name) {
+        return ledger.party(PartyId::of(name)).bought.contains(lot);
+    };
+    return has_bought(payment.party) ||
+           std::ranges::any_of(payment.others, has_bought, &RecordPayment::OtherInvoice::party);
+}
+
+// Adds the discounts of a refund, and notes in it what they take from the earlier ones.
+void add_refund_discounts(Sale& sale, Party& buyer, Payment& refund, std::vector<InvoiceLine> lines,
+                          const BillingContext& context) {
+    for (InvoiceLine& line : lines) line.act = context.act();
+    std::map<Percent, std::int64_t> displaced = discounts_beside(buyer, context.index);
+    add_lines(sale, buyer, std::move(lines), context);
+    if (!context.has_acts()) return;
+    for (const auto& [percent, left] : discounts_beside(buyer, context.index))
+        displaced[percent] -= left;
+    std::erase_if(displaced, [](const auto& rate) { return rate.second == 0; });
+    refund.displaced_discounts = std::move(displaced);
+}
+
 // Adding the donation is the last step that can be refused, and the first that changes anything.
 // REQUIRES: refusal_of_payment() has accepted the payment.
 Outcome record_for_buyers(Sale& sale, const RecordPayment& payment, const BillingContext& context) {
@@ -124,6 +147,10 @@ Outcome record_for_buyers(Sale& sale, const RecordPayment& payment, const Billin
     if (const auto refused = refused_invoice(sale, payment, context.cards())) {
         return {.code = refused->code};
     }
+    for (const AuctionId lot : payment.collected) {
+        if (!is_on_paid_invoices(sale.ledger, payment, lot))
+            return {.code = OutcomeCode::not_on_bill};
+    }
     if (payment.donation_units != 0) {
         const AddInvoiceLine donation{
             sale.id, payment.party, LineKind::donation, {payment.donation_units}};
@@ -132,10 +159,17 @@ Outcome record_for_buyers(Sale& sale, const RecordPayment& payment, const Billin
         // If only the donation has opened the invoice, the payment still counts as settling it.
         Party& donor = sale.ledger.change(payment.party, context.index);
         donor.was_open = balance_of(sale, donor) > 0;
+        donor.free_lines.back().act = context.act();
     }
     enter_payment(sale, payment, context, charged != nullptr ? charged->time_us : context.unix_us);
     for (const RecordPayment::OtherInvoice& other : payment.others) {
         enter_payment(sale, part_for(other, payment), context, context.unix_us);
+    }
+    for (const AuctionId id : payment.collected) {
+        LedgerLot& lot = sale.ledger.lots.at(id);
+        if (lot.collected_us != 0) continue;
+        lot.collected_us = context.unix_us;
+        lot.collected_act = context.act();
     }
     return {.code = OutcomeCode::accepted};
 }
@@ -175,7 +209,8 @@ Outcome decide(Sale& sale, const RecordPayment& payment, const BillingContext& c
     Party& party = sale.ledger.change(payment.party, context.index);
     party.payouts.push_back(
         {payment.units, payment.method, context.unix_us, context.caller, payment.is_advance});
-    if (payment.is_undo) pair_undo(party.payouts, party.payouts.back());
+    party.payouts.back().act = context.act();
+    if (payment.is_undo) pair_with_opposite(sale, party, Side::consignor, context);
     if (context.has_complete_documents() && !payment.is_advance && sum_of(party.payouts) != 0 &&
         proceeds_of(sale, party).tax != 0) {
         issue_due(sale, PartyId::of(payment.party), context, Side::consignor);
@@ -198,17 +233,20 @@ Payment& enter_payment(Sale& sale, const RecordPayment& payment, const BillingCo
         {payment.units, payment.method, moved_us, context.caller, false, payment.provider_id});
     entered.received_on = payment.received_on;
     entered.received_us = std::min(payment.received_us, context.unix_us);
-    if (payment.is_undo) pair_undo(party.payments, entered);
+    entered.act = context.act();
+    const auto undone =
+        payment.is_undo ? pair_with_opposite(sale, party, Side::buyer, context) : std::nullopt;
     keep_provider_id(context.cards(), payment);
-    announce_if_refund(sale, party, payment.units, payment.provider_id, context);
-    confirm_if_ticket_refund(sale, party, payment, context);
+    announce_if_refund(sale, party, payment.units, payment.provider_id, context, undone);
+    const auto position = static_cast<std::size_t>(&entered - party.payments.data());
+    confirm_if_ticket_refund(sale, party, position, payment, context);
     if (payment.units > 0) {
         if (was_open) note_if_paid(sale, party, context);
         return entered;
     }
     const InvoiceLine* const refunded = find_reduced(party.free_lines, payment.reduces);
     if (refunded != nullptr && context.allocates_payments()) entered.order = refunded->order;
-    add_lines(sale, party, std::move(discounts.lines), context);
+    add_refund_discounts(sale, party, entered, std::move(discounts.lines), context);
     // After a refund, only the balance determines which lots are paid, so the marks are cleared.
     for (const AuctionId id : party.bought) {
         LedgerLot& lot = sale.ledger.lots.at(id);
@@ -227,7 +265,7 @@ std::uint32_t mark_lots(Sale& sale, const std::set<AuctionId>& ids, const MarkSe
     std::set<AuctionId> changed;
     for (const auto& [buyer_id, lots] : by_buyer) {
         const Party& known = sale.ledger.party(buyer_id);
-        const auto shares = shares_of(sale, known);
+        const auto shares = lot_shares(sale, known);
         const auto is_open = [](const auto& share) { return share.second.owed != 0; };
         const bool pays_all = std::all_of(shares.begin(), shares.end(), [&](const auto& share) {
             return !is_open(share) || ids.contains(share.first);
@@ -241,7 +279,7 @@ std::uint32_t mark_lots(Sale& sale, const std::set<AuctionId>& ids, const MarkSe
             if (mark.paid == true && share.owed != 0) {
                 // Lines without a lot, such as donations and shipping, count as paid only when the
                 // buyer's last unpaid lot is paid.
-                const Units due = pays_all ? share.owed : std::min(share.owed, share.cost);
+                const Units due = pays_all ? share.owed : share.open;
                 sum += due;
                 lot.marked_units += static_cast<std::int64_t>(due);
                 lot.marked_us = now_us;
@@ -251,6 +289,7 @@ std::uint32_t mark_lots(Sale& sale, const std::set<AuctionId>& ids, const MarkSe
             }
             if (mark.collected && *mark.collected != (lot.collected_us != 0)) {
                 lot.collected_us = *mark.collected ? now_us : 0;
+                lot.collected_act = *mark.collected && mark.paid == true ? context.act() : 0;
             }
             if (lot != before) changed.insert(id);
         }
@@ -261,10 +300,12 @@ std::uint32_t mark_lots(Sale& sale, const std::set<AuctionId>& ids, const MarkSe
             const auto part =
                 static_cast<std::int64_t>(std::clamp<Units>(sum, -INT64_MAX, INT64_MAX));
             buyer.payments.push_back({part, PaymentMethod::other, now_us, context.caller});
-            if (part < 0 && context.rules_version >= Command::rules_with_undone_payments) {
-                pair_undo(buyer.payments, buyer.payments.back());
-            }
-            announce_if_refund(sale, buyer, part, "", context);
+            buyer.payments.back().act = context.act();
+            const bool undoes =
+                part < 0 && context.rules_version >= Command::rules_with_undone_payments;
+            announce_if_refund(
+                sale, buyer, part, "", context,
+                undoes ? pair_with_opposite(sale, buyer, Side::buyer, context) : std::nullopt);
             sum -= part;
         }
         if (is_payment) note_if_paid(sale, buyer, context);

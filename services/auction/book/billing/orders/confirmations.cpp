@@ -52,12 +52,26 @@ void confirm_purchase(const Sale& sale, OrderId first, std::int64_t paid_units,
     }
 }
 
-void confirm_if_ticket_refund(const Sale& sale, const Party& buyer, const RecordPayment& payment,
-                              const BillingContext& context) {
+void confirm_if_ticket_refund(const Sale& sale, Party& buyer, std::size_t position,
+                              const RecordPayment& payment, const BillingContext& context) {
     if (payment.units >= 0 || payment.is_undo || !sends_confirmations(buyer, context)) return;
     if (is_entry_of_dispute(sale, payment.provider_id, context)) return;
     if (!may_refund_tickets(sale, buyer, payment.reduces, context)) return;
-    queue_messages(Notice::Kind::tickets_refunded, sale, {{buyer.bidder, 0, -payment.units}},
+    buyer.payments[position].is_mailed = context.has_acts();
+    const PaymentId id = context.has_acts() ? buyer.id_of_entry(Side::buyer, position) : 0;
+    queue_messages(Notice::Kind::tickets_refunded, sale, {{buyer.bidder, id, -payment.units}},
+                   context);
+}
+
+// The mail about a refund waits for a moment, and is dropped if the refund is undone by then.
+void correct_if_confirmed(const Sale& sale, const Party& buyer, std::size_t position,
+                          const BillingContext& context) {
+    const Payment& refund = buyer.payments[position];
+    const bool is_older_mailed = refund.act == 0 && refund.units < 0 && refund.order != 0 &&
+                                 was_for_tickets(sale, sale.ledger.order(refund.order));
+    if (!(refund.is_mailed || is_older_mailed) || !sends_confirmations(buyer, context)) return;
+    if (context.unix_us - refund.time_us < limits::message_delay_us) return;
+    queue_messages(Notice::Kind::refund_corrected, sale, {{buyer.bidder, 0, -refund.units}},
                    context);
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 
 #include "services/auction/book/billing/context.h"
@@ -15,7 +16,11 @@ void confirm_purchase(const Sale& sale, OrderId first, std::int64_t paid_units,
 
 // Queues a mail if this new entry in the buyer's payments refunds tickets. A refund that names no
 // line counts if she has ever had tickets in the sale, because a void removes their line.
-void confirm_if_ticket_refund(const Sale& sale, const Party& buyer, const RecordPayment& payment,
-                              const BillingContext& context);
+void confirm_if_ticket_refund(const Sale& sale, Party& buyer, std::size_t position,
+                              const RecordPayment& payment, const BillingContext& context);
+
+// Queues a correction if the buyer was mailed about this entry of hers, which has been undone.
+void correct_if_confirmed(const Sale& sale, const Party& buyer, std::size_t position,
+                          const BillingContext& context);
 
 }  // namespace gavel::auction

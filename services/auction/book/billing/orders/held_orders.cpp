@@ -24,7 +24,7 @@ Units added_to_bill(const Sale& sale, const std::vector<Order>& orders) {
     const Party& buyer = sale.ledger.party(PartyId::of(orders.front().bidder));
     Party with_orders = buyer;
     for (const Order& order : orders) {
-        with_orders.free_lines.push_back(line_of_order(sale.items.at(order.item), order, 0));
+        with_orders.free_lines.push_back(line_of_order(sale, order, 0));
     }
     return position_of(sale, with_orders).total() - position_of(sale, buyer).total();
 }
@@ -33,7 +33,7 @@ Units added_to_bill(const Sale& sale, const std::vector<Order>& orders) {
 std::string title_of_purchase(const Sale& sale, const std::vector<Order>& orders) {
     std::string lines;
     for (const Order& order : orders) {
-        const std::string text = line_of_order(sale.items.at(order.item), order, 0).text;
+        const std::string text = line_of_order(sale, order, 0).text;
         if (!lines.empty() && lines.size() + text.size() > limits::max_item_name_bytes) {
             lines += ", …";
             break;

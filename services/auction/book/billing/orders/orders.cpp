@@ -149,7 +149,8 @@ std::vector<Order> new_orders(const Sale& sale, const PlaceOrder& wanted,
                           .is_prepaid = wanted.is_prepaid(),
                           .seats = item.admits ? item.seats : 0,
                           .placed_with = orders.empty() ? 0 : first,
-                          .is_due_at_door = !wanted.is_prepaid() && sale.sells_at_door(item)});
+                          .is_due_at_door = !wanted.is_prepaid() && sale.sells_at_door(item),
+                          .included_rate = item.price_includes_tax ? item.tax : 0});
     }
     return orders;
 }
@@ -184,7 +185,11 @@ Outcome decide(Sale& sale, const PlaceOrder& wanted, const BillingContext& conte
         decide(sale, VoidOrder{sale.id, "", wanted.item, wanted.replaces}, context);
     std::vector<Order>& orders = sale.ledger.orders;
     const auto first = static_cast<OrderId>(orders.size() + 1);
-    for (Order& order : new_orders(sale, wanted, of_order)) orders.push_back(std::move(order));
+    for (Order& order : new_orders(sale, wanted, of_order)) {
+        order.offsets_gifts = !wanted.further_lines.empty() &&
+                              context.rules_version >= Command::rules_with_offset_gifts;
+        orders.push_back(std::move(order));
+    }
     if (orders.back().bidder.empty()) {
         for (const OrderLine& line : wanted.lines()) ++sale.items.at(line.item).kept_orders;
     } else if (wanted.is_prepaid()) {

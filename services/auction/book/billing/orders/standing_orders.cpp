@@ -109,20 +109,29 @@ std::int64_t seats_of_orders(const Sale& sale, const std::vector<Order>& orders)
     return seats;
 }
 
-InvoiceLine line_of_order(const Item& item, const Order& order, OrderId id) {
-    return {item.details.is_appeal() ? LineKind::gift : LineKind::item,
-            0,
-            order.amount,
-            item.details.tax,
-            times_text(order.quantity) + item.details.name,
-            id};
+InvoiceLine line_of_order(const Sale& sale, const Order& order, OrderId id) {
+    const ItemDetails& item = sale.items.at(order.item).details;
+    InvoiceLine line{item.is_appeal() ? LineKind::gift : LineKind::item,
+                     0,
+                     order.amount,
+                     item.tax,
+                     times_text(order.quantity) + item.name,
+                     id};
+    if (order.included_rate == 0) return line;
+    const std::int64_t tax =
+        tax_in(order.amount, order.included_rate, sale.details.currency.smallest_units());
+    line.tax = order.included_rate;
+    line.units -= tax;
+    line.included_tax = tax;
+    return line;
 }
 
 void charge_order(Sale& sale, OrderId id, bool shows_name, const BillingContext& context) {
     const Order& order = sale.ledger.order(id);
     Item& item = sale.items.at(order.item);
     item.add_to_count(order.quantity, order.seats_per_unit());
-    item.total += order.amount;
+    InvoiceLine line = line_of_order(sale, order, id);
+    item.total += line.units;
     if (shows_name) {
         context.accounts.make_public(order.bidder, order.needs_no_limit());
         std::erase_if(item.givers, [&](const auto& giver) {
@@ -133,7 +142,11 @@ void charge_order(Sale& sale, OrderId id, bool shows_name, const BillingContext&
     }
     if (item.details.admits) admit_buyer(sale, context.accounts, order.bidder);
     Party& buyer = sale.ledger.change(order.bidder, context.index);
-    buyer.free_lines.emplace_back(line_of_order(item, order, id)).id = ++buyer.last_free_line;
+    line.id = ++buyer.last_free_line;
+    // A held order joins the bill when it is paid, and a lost one when it is found.
+    if (sale.ledger.has_one_allocation && order.time_us < context.unix_us)
+        line.joined_us = context.unix_us;
+    buyer.free_lines.push_back(std::move(line));
     // Like the cost of an archived lot, an order's cost cannot be derived from the auctions in the
     // book, so it is stored in the same way.
     context.accounts.add_archived_cost(cost_of_order(sale, order), 0);
@@ -149,14 +162,15 @@ void void_standing_order(Sale& sale, const VoidOrder& voided, const BillingConte
         return;
     }
     item.add_to_count(-order.standing_quantity(), order.seats_per_unit());
-    item.total -= order.standing_amount();
     if (item.givers.erase(voided.order) != 0 && sale.ledger.issues_receipts) {
         choose_givers(sale, order.item, context.accounts);
     }
     // A merge of accounts may have moved the line to another buyer.
     const auto is_its_line = [&](const InvoiceLine& line) { return line.order == voided.order; };
     for (auto& [id, party] : sale.ledger.parties) {
-        if (std::none_of(party.free_lines.begin(), party.free_lines.end(), is_its_line)) continue;
+        const auto line = std::ranges::find_if(party.free_lines, is_its_line);
+        if (line == party.free_lines.end()) continue;
+        item.total -= after_reductions(party, *line).units;
         const Debt debt = debt_of(sale, id, context);
         std::erase_if(party.free_lines, is_its_line);
         shrink_discounts(sale, sale.ledger.change(party.bidder, context.index));
@@ -176,12 +190,12 @@ void count_reduction(Sale& sale, const Party& buyer, const InvoiceLine& discount
     Order& order = sale.ledger.orders[id - 1];
     Item& item = sale.items.at(order.item);
     const Order before = order;
-    order.reduced -= sign * discount.units;
+    order.reduced -= sign * discount.priced_units();
     order.returned += sign * discount.reduces.quantity;
     if (item.details.is_appeal()) order.returned = order.standing_amount() == 0 ? 1 : 0;
     item.add_to_count(order.standing_quantity() - before.standing_quantity(),
                       order.seats_per_unit());
-    item.total += order.standing_amount() - before.standing_amount();
+    item.total += sign * discount.units;
     context.accounts.remove_archived_cost(cost_of_order(sale, before));
     context.accounts.add_archived_cost(cost_of_order(sale, order), 0);
     if ((order.standing_quantity() == 0) != (before.standing_quantity() == 0)) {

@@ -18,7 +18,7 @@ bool fits_on_invoice(const Ledger& ledger, const std::vector<Order>& orders);
 // The seats of those orders whose item is a ticket.
 std::int64_t seats_of_orders(const Sale& sale, const std::vector<Order>& orders);
 // The order's line on an invoice, without the line's id.
-InvoiceLine line_of_order(const Item& item, const Order& order, OrderId id);
+InvoiceLine line_of_order(const Sale& sale, const Order& order, OrderId id);
 
 // Puts the order on its buyer's invoice, without checks.
 void charge_order(Sale& sale, OrderId id, bool shows_name, const BillingContext& context);

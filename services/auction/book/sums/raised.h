@@ -1,0 +1,20 @@
+#pragma once
+
+#include <vector>
+
+#include "services/auction/book/sale/sale.h"
+
+// What a sale has raised, as far as its ledger has it. json/raised.h adds the lots that are open.
+namespace gavel::auction {
+
+// The lines of the buyer's bill without its discounts. Each is lowered by the discounts that name
+// it, and by its share of those on the whole bill, which are divided in proportion.
+std::vector<InvoiceLine> discounted_lines(const Sale& sale, const Party& buyer);
+
+// The discounted lines of all bills, and the pledges that wait for their giver.
+Raised raised_in_ledger(const Sale& sale);
+
+// The pledges of unknown paddles, which are on no bill yet, without tax.
+Units waiting_pledges(const Sale& sale);
+
+}  // namespace gavel::auction
