@@ -489,6 +489,48 @@ describe('saved cards', () => {
     });
   });
 
+  it('a refund keeps only the amount that it has reopened from being charged', async () => {
+    const sale = await newSale();
+    const guest = await debtor(sale);
+    await done('POST', `${guest.bill}/payments`, { amount: 100, method: 'cash' });
+    await done('POST', `${guest.bill}/payments`, { amount: -75, method: 'cash', reduce_price: true });
+    await done('POST', `${sale}/items/1/orders`, { amount: 200 }, guest);
+    assert.deepEqual(await obstacles(sale), [null]);
+    await done('POST', `${guest.bill}/payments`, { amount: -10, method: 'cash' });
+    const [{ obstacle, amount, part }] = (await get(`${sale}/charges/preview`)).due;
+    assert.deepEqual([obstacle, amount, part], ['refunded', 210, 200]);
+  });
+
+  it('the desk charges the agreed part of a bill only when it asks for that', async () => {
+    const sale = await newSale();
+    const guest = await debtor(sale);
+    await done('PUT', `${sale}/card_consent`, { up_to: 70 }, guest);
+    const { invoice } = await get(guest.bill);
+    assert.deepEqual([invoice.agreed_part.amount, invoice.will_be_charged], [70, undefined]);
+    const charge = (fields) => api('POST', `${sale}/charges`,
+      { charges: [{ account: guest.number, amount: 70, ...fields }] });
+    assert.equal((await charge({ balance: 69 })).status, 400);
+    await charge({});
+    await results(sale, ['amount_changed']);
+    await charge({ balance: 100 });
+    await results(sale, ['succeeded']);
+    assert.deepEqual(taken(guest).map(({ amount }) => amount), [7000]);
+    const after = (await get(guest.bill)).invoice;
+    assert.deepEqual([after.balance, after.agreed_part], [30, undefined]);
+  });
+
+  it('a winner whose card will be charged is not asked to pay', async () => {
+    const sale = await newSale();
+    const guest = await debtor(sale, undefined, await joinByMail('eve@example.org'));
+    const { auction } = await done('POST', '/auctions',
+      { sale_id: sale.split('/').at(-1), name: 'Lamp', starting_bid: 1 });
+    await done('POST', `/auctions/${auction.id}/bid`, { amount: 50 }, guest);
+    await done('POST', `/auctions/${auction.id}/close`, {});
+    await eventually(() => assert.match(mails.texts('eve@example.org').at(-1),
+      /Lamp.*will charge your card that ends in 4242/s), SLOW_MS);
+    assert.equal((await get(guest.bill)).invoice.will_be_charged.last4, '4242');
+  });
+
   it('the held order of a suspended or deleted guest ends with its page', async () => {
     const sale = await newSale();
     await done('POST', `${sale}/items`, { name: 'Seat', price: 20, stock: 2 });

@@ -15,6 +15,7 @@
 #include "services/backup/restored_log.h"
 #include "services/backup/stored_people.h"
 #include "services/notifier/notice_store.h"
+#include "tests/simulation/server/raised_check.h"
 #include "tests/simulation/server/restored_orders.h"
 #include "tests/simulation/server/seats/restored_seats.h"
 #include "tests/simulation/server/world.h"
@@ -80,6 +81,7 @@ class Restoration {
             std::string::npos) {
             throw Stuck("no ledger has left for the archive");
         }
+        check_raised(world_, node_);
         world_.script().after(queue_.random(20'000), [&node] {
             node.lose_power();
             node.start_later(0);
@@ -96,6 +98,7 @@ class Restoration {
         check_saved_card();
         orders_.check();
         answer_warning();
+        check_raised(world_, node_);
         sell();
         if (queue_.happens(0.3)) {
             while (machines.size() < 3) {

@@ -36,6 +36,7 @@ void Treasurer::act() {
     const std::string statement = "/sales/" + id + "/statements/" + Organiser::consignor;
     read_report(id);
     if (!next_parcel_.invoice.empty() && queue.happens(0.8)) return continue_parcel();
+    if (!acts_.empty() && queue.happens(0.1)) return undo_act();
     if (queue.happens(0.25)) return order(id);
     if (queue.happens(0.2)) return choose_delivery(id, invoice);
     const std::int64_t choice = queue.random(20);
@@ -74,7 +75,11 @@ void Treasurer::order(const std::string& sale_id) {
     const std::string items = "/sales/" + sale_id + "/items";
     const int made = items_[sale_id];
     if (made == 0 || (made == 1 && queue.happens(0.3))) {
-        const json seat{{"name", "Seat"}, {"price", 3.33}, {"stock", 3}, {"tax_percent", 7}};
+        const json seat{{"name", "Seat"},
+                        {"price", 3.33},
+                        {"stock", 3},
+                        {"tax_percent", 7},
+                        {"price_includes_tax", queue.happens(0.5)}};
         const json appeal{{"name", "Appeal"}, {"available_after_close", true}};
         return writer_.write("POST", items, made == 0 ? seat : appeal,
                              [=, this](const json&) { ++items_[sale_id]; });
@@ -158,10 +163,34 @@ void Treasurer::pay(const std::string& target, bool is_refund) {
                 target.substr(0, target.find("/invoices/")) + "/invoices/" + other + "/payments";
         }
     }
-    writer_.write("POST", target, payment, [=, this](const json&) {
-        if (!other_target.empty()) paid_cents_[other_target].push_back(cents);
-        paid_cents_[target].push_back(cents);
+    writer_.write("POST", target, payment, [=, this](const json& answer) {
+        std::vector<std::string> targets{target};
+        if (!other_target.empty()) targets.push_back(other_target);
+        for (const std::string& one : targets) paid_cents_[one].push_back(cents);
         ++world_.statistics().workload["payments"];
+        if (is_undo) {
+            undone_.emplace(target, -cents);
+            return;
+        }
+        const std::string sale = target.substr(0, target.find('/', std::string("/sales/").size()));
+        const bool is_payout = answer.contains("statement");
+        for (const json& entry :
+             is_payout ? answer["statement"]["payouts"] : answer["invoice"]["payments"]) {
+            if (entry["method"] != "cash" || cents_of(entry["amount"]) != cents) continue;
+            acts_.push_back(
+                {sale + "/payments/" + text_member(entry, "id") + "/undo", cents, targets});
+        }
+    });
+}
+
+// An entry of the act may have been undone by its amount before.
+void Treasurer::undo_act() {
+    const Act act = acts_[static_cast<std::size_t>(world_.queue().random(std::ssize(acts_)))];
+    writer_.write("POST", act.undo_target, json::object(), [act, this](const json&) {
+        for (const std::string& target : act.targets) {
+            if (undone_.emplace(target, act.cents).second)
+                paid_cents_[target].push_back(-act.cents);
+        }
     });
 }
 

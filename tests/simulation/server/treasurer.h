@@ -5,6 +5,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "tests/simulation/server/house_writer.h"
@@ -13,8 +14,8 @@
 namespace gavel::server_simulation {
 
 // Keeps the invoices of the organiser's sales while their results change: adds and removes lines,
-// issues and replaces documents, takes payments, refunds, sends parcels, and charges and pays the
-// consignor.
+// issues and replaces documents, takes payments, refunds, undoes acts, sends parcels, and charges
+// and pays the consignor.
 class Treasurer {
   public:
     Treasurer(World& world, const Organiser& organiser)
@@ -34,12 +35,20 @@ class Treasurer {
         bool has_postage = false;
     };
 
+    // What one request has entered.
+    struct Act {
+        std::string undo_target;
+        std::int64_t cents = 0;
+        std::vector<std::string> targets;  // as in `paid_cents_`
+    };
+
     void order(const std::string& sale_id);
     void skip_numbers();
     void choose_delivery(const std::string& sale_id, const std::string& invoice);
     void continue_parcel();
     void act();
     void pay(const std::string& target, bool is_refund);
+    void undo_act();
     void read_report(const std::string& sale_id);
     void check_report(const nlohmann::json& report) const;
     // Appends the numbers of the documents.
@@ -57,6 +66,8 @@ class Treasurer {
     std::map<std::string, int> orders_;                            // likewise
     std::map<std::string, std::vector<std::string>> trackings_;    // by invoice
     std::set<std::string> delivering_sales_;
+    std::vector<Act> acts_;
+    std::set<std::pair<std::string, std::int64_t>> undone_;  // as in `paid_cents_`
     NextParcel next_parcel_;
     Jumps next_numbers_;
     std::set<std::uint64_t> skipped_through_;

@@ -11,6 +11,7 @@
 #include "tests/simulation/server/checks.h"
 #include "tests/simulation/server/clients.h"
 #include "tests/simulation/server/guests.h"
+#include "tests/simulation/server/raised_check.h"
 #include "tests/simulation/server/replacement.h"
 #include "tests/simulation/server/restoration.h"
 #include "tests/simulation/server/seats/door_checks.h"
@@ -44,6 +45,7 @@ void count_command(Statistics& statistics, const auction::Command& command) {
     if (std::holds_alternative<auction::UseMailedLink>(action)) ++counts["UseMailedLink"];
     if (std::holds_alternative<auction::QueueMessages>(action)) ++counts["QueueMessages"];
     if (std::holds_alternative<auction::RequireAccounts>(action)) ++counts["RequireAccounts"];
+    if (std::holds_alternative<auction::UndoPayment>(action)) ++counts["UndoPayment"];
     if (std::holds_alternative<auction::RecallLedger>(action)) ++counts["RecallLedger"];
 }
 
@@ -399,6 +401,7 @@ std::optional<Finding> World::run() {
     if (!finding_) installer_.check();
     if (!finding_) lot_watcher_->check();
     if (!finding_) box_office_.check();
+    if (!finding_) check_raised(*this, auction_nodes_.front());
     if (!finding_ && replaces_cluster_ && !log_is_in_database_ && auction_nodes_.size() > 1) {
         // The other services know only the first members.
         for (const auto& node : nodes_) {

@@ -441,6 +441,12 @@ class Walk(SystemTest):
         paper, own = one + "/invoices/{account}", {**sale, "account": guest.number}
         for slip in ({"amount": 5}, {"amount": -5, "undo": True}):
             self.walk("POST", paper + "/payments", 200, {**slip, "method": "cash"}, **own)
+        entry = self.walk("POST", paper + "/payments", 200, {"amount": 6, "method": "card"},
+                          **own).json["invoice"]["payments"][-1]
+        for status in 200, 409:
+            self.walk("POST", one + "/payments/{payment_id}/undo", status, {},
+                      payment_id=entry["id"], **sale)
+        self.walk("GET", one + "/card_payments", 200, **sale)
         self.walk("POST", paper + "/payments", 200,
                   {"amount": 111, "method": "cash", "donation": 1,
                    "received_on": time.strftime("%Y-%m-%d", time.gmtime(time.time() - 86_400))},
@@ -485,9 +491,11 @@ class Walk(SystemTest):
             led = self.walk("POST", "/api/auctions", 201, row).json["auction"]["id"]
             self.walk("POST", "/api/auctions/{auction_id}/bid", 200, {"amount": 15}, auction_id=led)
             self.walk_papers(sale, consignor)
-            self.walk("POST", "/api/sales/{sale_id}/invoices/{account}/lines", 200,
-                      {"kind": "discount", "auction_id": lot, "premium": True, "amount": 1},
-                      sale_id=sale, account=self.operator.number)
+            for discount in ({"premium": True, "amount": 1}, {"amount": 50}):
+                self.walk("POST", "/api/sales/{sale_id}/invoices/{account}/lines", 200,
+                          {"kind": "discount", "auction_id": lot, **discount},
+                          sale_id=sale, account=self.operator.number)
+            self.walk("GET", "/api/sales/{sale_id}/statements", 200, sale_id=sale)
 
     def walk_delivery(self) -> None:
         made = self.walk("POST", "/api/sales", 201,
@@ -506,6 +514,8 @@ class Walk(SystemTest):
                 ("PATCH", account, 200, {"name": "Dee"}),
                 ("PUT", delivery, 200, {"method": "deliver"}),
                 ("PUT", delivery + "/postage", 200, {"amount": 5, "tax_percent": 20}),
+                ("PUT", account + "/address", 204, {"address": "3 New Road"}),
+                ("GET", "/api/sales/{sale_id}/invoices/{account}", 200, None),
                 ("GET", account + "/unsettled", 200, None),
                 ("POST", delivery + "/parcels", 200, {"tracking": "AB 1"})):
             self.walk(method, path, status, body, account=buyer.number, **sale)
@@ -643,7 +653,8 @@ class Walk(SystemTest):
             "seat_question": {"text": "Meal", "choices": ["Fish"]}, "guest_limit": 100,
             "tickets_approve": True, "pay_at_door": True}).json["sale"]["id"]}
         step("POST", "/items", 201,
-             {"name": "Couple", "price": 50, "tax_percent": 10, "admits": True, "seats": 2})
+             {"name": "Couple", "price": 55, "tax_percent": 10, "price_includes_tax": True,
+              "admits": True, "seats": 2})
         step("POST", "/items", 201, {"name": "Roof"})
         step("POST", "/open", 200, {})
         tickets = {"lines": [{"item_id": "1", "quantity": 2}]}

@@ -14,6 +14,7 @@ from harness.waiting import wait_for
 from test_restore import RestoreTest
 
 ADDRESS = "2 Quarry Lane\nLeeds"
+ABROAD = "7 Wattle Street\nPerth\nAustralia"
 DELIVER = {"method": "deliver"}
 
 
@@ -73,6 +74,25 @@ class Desk(DeliveryTest, RestoreTest):
         self.ask("POST", self.delivery + "/parcels", {"tracking": "x" * 201}, 400)
         self.assertEqual(self.invoice(self.bill), before)
 
+    def test_an_address_that_changes_after_the_postage_is_open_work_until_it_is_priced(self):
+        self.choose_delivery(self.ann)
+        self.ask("PUT", self.delivery + "/postage", {"amount": 5})
+        self.pay(self.bill, 55)
+        seen = self.gavel.call("GET", "/api" + self.bill, None, OPERATOR).headers["etag"]
+        address = f"/accounts/{self.ann.number}/address"
+        self.ask("PUT", address, {"address": ABROAD}, 204, self.ann.headers)
+        self.assertEqual(self.work(), ["address_changed", "unsent_parcel"])
+        self.assert_has(self.invoice(self.bill)["delivery"], address=ABROAD,
+                        postage_address=ADDRESS, address_changed=True)
+        self.ask("POST", self.delivery + "/parcels", {}, 412, {**OPERATOR, "If-Match": seen})
+        self.ask("PUT", self.delivery + "/postage", {"amount": 40})
+        self.assertEqual(self.work(), ["unpaid"])
+        self.pay(self.bill, 35)
+        self.ask("POST", self.delivery + "/parcels", {})
+        self.ask("PUT", address, {"address": ADDRESS}, 204, self.ann.headers)
+        [parcel] = self.invoice(self.bill)["delivery"]["parcels"]
+        self.assertEqual((parcel["sent_to"], self.work()), (ABROAD, []))
+
     def test_a_parcel_survives_a_restore_and_its_address_is_erased_with_the_account(self) -> None:
         self.choose_delivery(self.ann)
         self.ask("PUT", self.delivery + "/postage", {"amount": 0})
@@ -86,7 +106,9 @@ class Desk(DeliveryTest, RestoreTest):
         self.ask("POST", self.delivery + "/parcels", {"tracking": "AB 1"})
         self.ask("DELETE", account, status=204)
         wait_for(lambda: not files_with("Quarry", self.gavel.folder), 10, "no file has the address")
-        self.assert_has(self.invoice(self.bill)["delivery"], state="done", address=None)
+        erased = self.invoice(self.bill)["delivery"]
+        self.assert_has(erased, state="done", address=None)
+        self.assertIsNone(erased["parcels"][0]["sent_to"])
 
     def test_a_paid_parcel_of_a_merged_account_goes_to_the_address_of_its_holder(self) -> None:
         self.choose_delivery(self.ann)
