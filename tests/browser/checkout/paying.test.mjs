@@ -134,6 +134,23 @@ test('a card is charged only a part of its bill', async (t) => {
   });
 });
 
+test('a winner whose card will be charged is not sent to the desk', async (t) => {
+  const room = await openCardRoom(t, browser());
+  const { operator } = room;
+  await operator.request('PUT', '/api/house', { name: 'Hill School', payment: 'Pay at the desk.' });
+  const guest = await operator.invite('Ann', null);
+  await room.saveCard(guest);
+  const { id } = await operator.createAuction(
+    { sale_id: room.sale.id, name: 'Quilt', starting_bid: 10 });
+  await guest.placeBid(id, 30);
+  await operator.request('POST', `/api/auctions/${id}/close`, {});
+  const ann = await room.visitAs(guest, `#/auctions/${id}`);
+  await ann.shows('.standing', 'You won: €30.');
+  await ann.go('#/mine/purchases');
+  await ann.shows('.own-paper', 'The house will charge this to Visa');
+  assert.doesNotMatch(await ann.part('.own-paper').textContent(), /at the desk/);
+});
+
 test('a guest', async (t) => {
   const room = await openCardRoom(t, browser());
   const { fake, sale: { id } } = room;

@@ -293,7 +293,7 @@ async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin, language }
 
   await desk.follow(checkout.report);
   await expectWords(main, `${texts.report.unpaid} ${money(0).replace(/[.,]00/, '')}`,
-    `${texts.report.keeps} ${money(75.5)}`);
+    `${texts.report.keeps} ${money(105.5)}`);
   assert.match((await desk.download(texts.report.file)).text.replaceAll(';', ','),
     new RegExp(`\n3,Lamp,Bob.* \\(#${bob.number}\\),Ann.* \\(#${ann.number}\\),100,10,10,`));
 

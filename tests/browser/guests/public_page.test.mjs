@@ -148,7 +148,7 @@ test('no word of an auction house’s sale speaks of charity, in any colour', as
   await expectNoCharity(`#/screen?sale=${id}`, 'Sold: €200');
   const otto = await room.visit('Otto', 'operator', '');
   for (const [key, words] of [['overview', 'Sold so far'], ['screens', 'Welcome'],
-    ['report', 'Whole income']]) {
+    ['report', 'The house keeps']]) {
     await otto.go(`#/operators/sales/${id}/${key}`);
     await otto.shows('body', 'Fixed prices', 'Order entry', words);
     assert.doesNotMatch(await otto.page.locator('body').innerText(), CHARITY, key);

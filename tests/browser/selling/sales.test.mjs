@@ -122,7 +122,7 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   await ann.placeBid((await lotsOf(trial))[0].id, 590);
   await chooseAndConfirm(dashboard, 'Close the sale');
   await expectText(facts(dashboard), 'Closed');
-  await expectText(total(dashboard), /^Sold\s+£590$/);
+  await expectText(total(dashboard), /^Raised\s+£590$/);
   await expectText(page.locator('.figure').last(), /^Lots with bids\s+1\s+of 3/);
   await chooseAndConfirm(dashboard, 'Discard');
   await follow(dashboard, 'New sale');
