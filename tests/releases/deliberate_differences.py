@@ -66,6 +66,12 @@ DELIBERATE: list[tuple[str, str, str]] = [
     *(("0.5", "Setup with several processes", change) for change in (
         r"gateway GET /api/setup json\.read_only: was 'several_processes', is None$",
         r"gateway PATCH /api/setup status: was 409, is \{'status': 200")),
+    # A lot had the time of its bill's last payment, and now has that of its own.
+    *((release, "Paid lots", change) for release in ("0.4", "0.5", "0.6") for change in (
+        r"gateway GET /api/settlement json\.winners\[\]\.lots\[\]\.settlement\.paid_at: "
+        r"was 17684712[\d.]+, is 17684712[\d.]+$",
+        r"gateway GET /api/settlement\?format=csv text\.paid: "
+        r"was '2026-01-15 10:00:\d\d', is '2026-01-15 10:00:\d\d'$")),
 ]
 
 

@@ -241,6 +241,13 @@ class Rehearsal {
             fill("<line_id>", [] { return "1"; });
             return with(route.method == "POST" ? cash : nothing);
         }
+        if (key.ends_with("<payment_id>/undo")) {
+            const std::string bill = sale_path + "/invoices/" + std::to_string(other.number);
+            done("POST", bill + "/lines", line);
+            const json paid = done("POST", bill + "/payments", cash)["invoice"]["payments"].back();
+            fill("<payment_id>", [&paid] { return paid["id"].get<std::string>(); });
+            return with(nothing);
+        }
         if (key.ends_with("/release")) {  // the order is another guest's, and is not held
             const bool is_at_desk = who.kind.role && works_at_desk(*who.kind.role);
             return with(nothing, is_at_desk && !who.kind.is_suspended ? 409 : 403);
