@@ -331,7 +331,7 @@ scenario('operators correct bids, texts and results on the lot’s page', async 
   await dashboard.go(`#/operators/sales/${spring.id}`);
   await chooseAndConfirm(dashboard, 'Close the sale');
   await expectText(facts(dashboard), 'Closed');
-  await expectText(total(dashboard), /^Sold\s+£150$/);
+  await expectText(total(dashboard), /^Raised\s+£150$/);
 
   await correct(vase, 'Void the result');
   await finish(dashboard, 'Void');
