@@ -67,6 +67,17 @@ TEST_CASE("included tax: an exempt buyer pays the net price, and an issued order
     CHECK(g.total_pence() == 11'900 + 14'161);
 }
 
+TEST_CASE("included tax: the discount of an exempt buyer is net, like her line") {
+    GrossSeats g(11'900);
+    const ReducedLine seat = g.book_seats(1);
+    g.done({.action = SetPartyTerms{.sale_id = g.id, .party = "#1", .is_exempt = true}});
+    CHECK(g.code(g.discount(101, seat)) == OutcomeCode::above_line);
+    g.done(g.discount(40, seat));
+    CHECK(g.total_pence() == 6'000);
+    g.done({.action = SetPartyTerms{.sale_id = g.id, .party = "#1", .is_exempt = false}});
+    CHECK(g.total_pence() == 7'140);
+}
+
 TEST_CASE("included tax: a refund on the whole bill lowers the total by exactly its amount") {
     GrossSeats g(1'500);
     g.book_seats(3);

@@ -499,6 +499,9 @@ describe('saved cards', () => {
     await done('POST', `${guest.bill}/payments`, { amount: -10, method: 'cash' });
     const [{ obstacle, amount, part }] = (await get(`${sale}/charges/preview`)).due;
     assert.deepEqual([obstacle, amount, part], ['refunded', 210, 200]);
+    await done('PUT', `${sale}/card_consent`, { up_to: 205 }, guest);
+    const [above] = (await get(`${sale}/charges/preview`)).due;
+    assert.deepEqual([above.obstacle, above.part], ['above_consent', 200]);
   });
 
   it('the desk charges the agreed part of a bill only when it asks for that', async () => {

@@ -173,11 +173,9 @@ class ChargeList {
             add_saved_card(row, "card", book_->accounts(), number, person);
             row.units("card_consent", agreed_units(sale, book_->accounts(), number));
             row.text_or_null("obstacle", obstacle);
-            const Units part = obstacle == "refunded"
-                                   ? chargeable_part(sale, buyer, *book_, query_.mode,
-                                                     balance - reopened_by_refunds(sale, buyer))
-                                   : agreed_part(sale, buyer, *book_, query_.mode);
-            if (part != 0) row.units("part", part);
+            if (const Units part = part_in_batch(sale, buyer, *book_, query_.mode, obstacle)) {
+                row.units("part", part);
+            }
             if (const CardCharge* const last = last_charge(buyer);
                 last != nullptr && last->card == card->key) {
                 add_decline_code(row, *last);

@@ -1,5 +1,7 @@
 #include "services/auction/api/cards/saved_card_json.h"
 
+#include <algorithm>
+
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
@@ -92,6 +94,21 @@ std::string with_earlier_trouble(const Sale& sale, const Party& buyer, const Sav
     return obstacle;
 }
 
+// Returns `units` if the desk can charge that part of the buyer's balance now, and otherwise 0.
+Units chargeable_part(const Sale& sale, const Party& buyer, const AuctionBook& book, CardMode mode,
+                      Units units) {
+    const bool is_possible = units > 0 && units < balance_of(sale, buyer) &&
+                             !is_bill_incomplete(delivery_state(sale, buyer)) &&
+                             obstacle_to_amount(sale, buyer, book, mode, units).empty();
+    return is_possible ? units : 0;
+}
+
+// The same for the rest of the buyer's consent, if her balance exceeds that.
+Units agreed_part(const Sale& sale, const Party& buyer, const AuctionBook& book, CardMode mode) {
+    const Units agreed = agreed_units(sale, book.accounts(), account_named(buyer.bidder));
+    return chargeable_part(sale, buyer, book, mode, agreed - charged_units(buyer));
+}
+
 }  // namespace
 
 std::optional<KeepCard> read_keep_card(const Fields& purchase, const CallingAccount& caller,
@@ -153,17 +170,11 @@ std::string obstacle_in_batch(const Sale& sale, const Party& buyer, const Auctio
     return would_be_sent && is_unchosen ? "delivery_unchosen" : obstacle;
 }
 
-Units chargeable_part(const Sale& sale, const Party& buyer, const AuctionBook& book, CardMode mode,
-                      Units units) {
-    const bool is_possible = units > 0 && units < balance_of(sale, buyer) &&
-                             !is_bill_incomplete(delivery_state(sale, buyer)) &&
-                             obstacle_to_amount(sale, buyer, book, mode, units).empty();
-    return is_possible ? units : 0;
-}
-
-Units agreed_part(const Sale& sale, const Party& buyer, const AuctionBook& book, CardMode mode) {
-    const Units agreed = agreed_units(sale, book.accounts(), account_named(buyer.bidder));
-    return chargeable_part(sale, buyer, book, mode, agreed - charged_units(buyer));
+Units part_in_batch(const Sale& sale, const Party& buyer, const AuctionBook& book, CardMode mode,
+                    const std::string& obstacle) {
+    const Units unrefunded = balance_of(sale, buyer) - reopened_by_refunds(sale, buyer);
+    const Units most = obstacle == "refunded" ? unrefunded : agreed_part(sale, buyer, book, mode);
+    return chargeable_part(sale, buyer, book, mode, std::min(most, unrefunded));
 }
 
 void add_coming_charge(JSONMembers& members, const Sale& sale, const Party& buyer,

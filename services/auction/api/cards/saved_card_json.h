@@ -42,11 +42,10 @@ void add_charge(SaleObject& row, const CardCharge& charge);
 std::string obstacle_in_batch(const Sale& sale, const Party& buyer, const AuctionBook& book,
                               CardMode mode);
 
-// Returns `units` if the desk can charge that part of the buyer's balance now, and otherwise 0.
-Units chargeable_part(const Sale& sale, const Party& buyer, const AuctionBook& book, CardMode mode,
-                      Units units);
-// The same for the rest of the buyer's consent, if her balance exceeds that.
-Units agreed_part(const Sale& sale, const Party& buyer, const AuctionBook& book, CardMode mode);
+// The part of a bill with this obstacle that can be charged with all others; 0 if there is none. It
+// stays within the consent, and leaves out what a refund has reopened.
+Units part_in_batch(const Sale& sale, const Party& buyer, const AuctionBook& book, CardMode mode,
+                    const std::string& obstacle);
 
 // Adds `will_be_charged`, the card that is charged if all cards are. REQUIRES: context.is_known()
 void add_coming_charge(JSONMembers& members, const Sale& sale, const Party& buyer,

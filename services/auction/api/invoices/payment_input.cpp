@@ -78,9 +78,11 @@ void read_hand_over(const Fields& fields, RecordPayment& payment) {
     if (payment.is_payout) throw lots->refusal("collected is allowed only on a buyer's invoice");
     const std::string rule = "collected must be a list of at most " +
                              std::to_string(limits::max_marked_auctions) + " ids of lots";
-    for (const nlohmann::json& lot : lots->list(0, limits::max_marked_auctions, rule)) {
-        const auto id = parse_id(lot.is_string() ? lot.get<std::string>() : json_text(lot));
-        if (!id) throw lots->refusal(rule);
+    const nlohmann::json& ids = lots->list(0, limits::max_marked_auctions, rule);
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+        const auto id =
+            parse_id(ids[i].is_string() ? ids[i].get<std::string>() : json_text(ids[i]));
+        if (!id) throw lots->entry(i, "").refusal(rule);
         payment.collected.insert(*id);
     }
 }

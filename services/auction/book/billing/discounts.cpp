@@ -147,7 +147,7 @@ void fit_discounts_to_rates(const Sale& sale, Party& buyer) {
 
 // Lowers the discount, which is the largest possible one, so that it saves the buyer `gross`.
 // Returns false if it is too small for that. REQUIRES: its line's price includes tax
-bool fit_to_refund(InvoiceLine& discount, std::int64_t gross, const Sale& sale,
+bool fit_to_saving(InvoiceLine& discount, std::int64_t gross, const Sale& sale,
                    const Party& buyer) {
     if (buyer.is_exempt) {
         // She has paid no tax, but owes it if the exemption is revoked.
@@ -224,10 +224,16 @@ Discounts discounts_for_line(const Sale& sale, const Party& buyer, const AddInvo
         discounts = discount_in_full(sale, buyer, reduced);
         if (discounts.code != OutcomeCode::accepted) return discounts;
         InvoiceLine& line = discounts.lines.front();
-        if (add.is_in_full ? has_no_effect(line) : add.amount.units > -line.priced_units()) {
+        const bool is_net = buyer.is_exempt && line.included_tax;
+        const std::int64_t most = is_net ? -line.units : -line.priced_units();
+        if (add.is_in_full ? has_no_effect(line) : add.amount.units > most) {
             return {add.has_no_rate ? OutcomeCode::above_total : OutcomeCode::above_line};
         }
-        if (!add.is_in_full) set_priced_amount(line, add.amount.units, sale, buyer);
+        if (!add.is_in_full && is_net) {
+            fit_to_saving(line, add.amount.units, sale, buyer);
+        } else if (!add.is_in_full) {
+            set_priced_amount(line, add.amount.units, sale, buyer);
+        }
     } else if (add.has_no_rate) {
         discounts.lines = divided_discount(taxed_position(sale, buyer), add.amount.units,
                                            sale.details.currency.smallest_units());
@@ -256,7 +262,7 @@ Discounts discounts_for_refund(const Sale& sale, const Party& buyer, std::int64_
     if (discounts.lines.empty()) return discounts;
     InvoiceLine& line = discounts.lines.front();
     if (line.included_tax) {
-        const bool fits = fit_to_refund(line, gross, sale, buyer);
+        const bool fits = fit_to_saving(line, gross, sale, buyer);
         if (!fits && discounts.code == OutcomeCode::accepted)
             discounts.code = OutcomeCode::above_line;
         std::erase_if(discounts.lines, has_no_effect);

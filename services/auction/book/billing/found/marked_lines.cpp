@@ -32,7 +32,9 @@ void add_lost_discount(Sale& sale, const std::string& name, const ReducedLine& r
     Party& buyer = sale.ledger.change(name, context.index);
     AddInvoiceLine add{sale.id, name, LineKind::discount, {units}};
     add.reduces = reduced;
-    Discounts discounts = discounts_for_line(sale, buyer, add);
+    Party taxed = buyer;  // a mark has the price's own terms, whether she is exempt or not
+    taxed.is_exempt = false;
+    Discounts discounts = discounts_for_line(sale, taxed, add);
     if (discounts.code != OutcomeCode::accepted) return;
     add_lines(sale, buyer, std::move(discounts.lines), context);
 }
