@@ -80,13 +80,14 @@ TEST_CASE("included tax: the discount of an exempt buyer is net, like her line")
 
 TEST_CASE("included tax: a refund on the whole bill lowers the total by exactly its amount") {
     GrossSeats g(1'500);
-    g.book_seats(3);
+    for (int order = 0; order < 5; ++order) g.book_seats(1);
     g.give(20);
-    g.done(g.payment(65));
-    for (const std::int64_t amount : {7, 13, 45}) {
+    g.done(g.payment(95));
+    for (const std::int64_t amount : {7, 13, 74, 1}) {
         g.done(g.refund(amount));
         CHECK(g.balance() == 0);
     }
+    CHECK(g.tax_pence() == 0);
 }
 
 }  // namespace

@@ -103,6 +103,61 @@ TEST_CASE("paid lots: a discount on the whole bill completes a lot, which then s
     CHECK(g.pounds(g.share(later).owed) == 40);
 }
 
+TEST_CASE("paid lots: a higher price or a removed discount leaves the other lots paid") {
+    for (const bool is_award : {true, false}) {
+        LotsToPay g;
+        const AuctionId older = g.sell_lot(is_award ? 50 : 60, 0);
+        g.pass(1);
+        const AuctionId newer = g.sell_lot(100, 0);
+        if (!is_award) g.step(g.discount(10, {ReducedLine::Of::hammer, older}));
+        g.step(g.payment(150));
+        g.pass(1);
+        g.give(20);
+        g.step(is_award ? award(older, "#1", 60, true)
+                        : Command{.action = RemoveInvoiceLine{g.id, "#1", 1}});
+        CHECK(g.is_paid(newer));
+        CHECK(g.pounds(g.share(older).open) == 10);
+        g.step(g.discount(10, {ReducedLine::Of::hammer, older}));
+        CHECK(g.is_paid(older));
+    }
+}
+
+TEST_CASE("paid lots: an undo reopens the lot of its payment, and no other") {
+    LotsToPay g;
+    const AuctionId first = g.sell_lot(100, 0);
+    g.step(g.payment(100));
+    g.pass(1);
+    const AuctionId second = g.sell_lot(100, 0);
+    g.step(g.payment(100));
+    g.step({.action = UndoPayment{g.id, g.party().id_of_entry(Side::buyer, 0)}});
+    CHECK((!g.is_paid(first) && g.is_paid(second)));
+    g.step(g.payment(100));
+    CHECK(g.is_paid(first));
+}
+
+TEST_CASE("paid lots: the right amount pays a lot once the mistyped one before it is undone") {
+    LotsToPay g;
+    const AuctionId lot = g.sell_lot(100, 0);
+    g.step(g.payment(1'000));
+    g.step(g.payment(100));
+    g.step({.action = UndoPayment{g.id, g.party().id_of_entry(Side::buyer, 0)}});
+    g.pass(1);
+    const AuctionId later = g.sell_lot(2'000, 0);
+    CHECK(g.is_paid(lot));
+    CHECK(g.pounds(g.share(later).open) == 2'000);
+}
+
+TEST_CASE("paid lots: removing one of two equal marks leaves the other lot paid") {
+    LotsToPay g;
+    const AuctionId first = g.sell_lot(100, 0);
+    const AuctionId second = g.sell_lot(100, 0);
+    for (const AuctionId lot : {first, second}) g.step({.action = MarkSettlement{{lot}, true}});
+    g.step({.action = MarkSettlement{{first}, false}});
+    CHECK((!g.is_paid(first) && g.is_paid(second)));
+    g.step({.action = MarkSettlement{{second}, false}});
+    CHECK(g.balance() == 200);
+}
+
 TEST_CASE("paid lots: marking all of a buyer's lots as paid settles her whole bill") {
     LotsToPay g;
     const AuctionId lot = g.sell_lot(500, 0);

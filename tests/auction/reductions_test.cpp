@@ -203,6 +203,10 @@ TEST_CASE("reductions: in random histories the receipts stay within what is paid
         std::vector<AuctionId> lots{g.sell_lot(100, 30, "#3")};
         for (int step = 0; step < 90; ++step) {
             if (step == 20) g.rules_version = format_version;
+            if (step == 20 && seed % 3 == 0) {
+                g.done({.action = SetItem{
+                            .sale_id = g.id, .item = GalaBook::seat, .price_includes_tax = true}});
+            }
             if (step >= 20 && step % 10 == 0) g.set_record(1, below(3) != 0);
             g.now_us += 1;
             const std::string guest = g.book.accounts().holder_named(below(3) == 0 ? "#2" : "#1");
@@ -217,7 +221,7 @@ TEST_CASE("reductions: in random histories the receipts stay within what is paid
             const std::int64_t quantity = named.names_line() && below(3) == 0 ? 1 : 0;
             const auto balance = static_cast<std::int64_t>(balance_of(g.sale_at(g.id), buyer));
             Command next = g.payment(amount() - 151, guest);
-            switch (below(step < 20 ? 7 : 14)) {
+            switch (below(step < 20 ? 7 : 15)) {
                 case 0:
                     next = {.action = PlaceOrder{g.id, guest, GalaBook::appeal, 1,
                                                  amount() * GalaBook::pound, true}};
@@ -256,6 +260,12 @@ TEST_CASE("reductions: in random histories the receipts stay within what is paid
                     next = {.action = SetPartyTerms{
                                 g.id, below(2) == 0 ? "#3" : guest, below(2) == 0,
                                 Tiers{{0, static_cast<Percent>(below(100)) * 1'000}}}};
+                    break;
+                case 13:
+                    if (buyer.payments.empty()) continue;
+                    next = {.action = UndoPayment{
+                                g.id,
+                                buyer.id_of_entry(Side::buyer, random() % buyer.payments.size())}};
                     break;
                 default:
                     next = below(4) == 0 ? Command{.action = MergeAccounts{2, 1}}

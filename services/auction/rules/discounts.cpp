@@ -4,16 +4,18 @@
 
 namespace gavel::auction {
 
-Units saved_by(Units discount, Units net, Percent percent, std::int64_t step) {
-    return discount + tax_on(net, percent, step) - tax_on(net - discount, percent, step);
+Units saved_by(Units discount, LinesAtRate lines, std::int64_t step) {
+    const Units before = lines.total(step);
+    lines.net -= discount;
+    return before - lines.total(step);
 }
 
 // Tax is rounded, so saved_by() cannot be inverted. The discount is found by binary search instead.
-Units largest_discount(Units net, Percent percent, Units most, Units gross, std::int64_t step) {
+Units largest_discount(const LinesAtRate& lines, Units most, Units gross, std::int64_t step) {
     Units low = 0;
     for (Units high = most / step; low < high;) {
         const Units middle = (low + high + 1) / 2;
-        if (saved_by(middle * step, net, percent, step) <= gross) {
+        if (saved_by(middle * step, lines, step) <= gross) {
             low = middle;
         } else {
             high = middle - 1;
@@ -44,10 +46,10 @@ std::vector<InvoiceLine> discounts_for(const Charges& position, Units gross, std
         const auto& [percent, sum] = *rate;
         if (percent == 0 || sum.net <= 0 || remaining <= 0) continue;
         const Units share = gross * (sum.net + sum.tax) / remaining;
-        const Units net = position.taxed_net(percent);
-        const Units discount = largest_discount(net, percent, sum.net, share, step);
+        const LinesAtRate taxed = position.at_rate(percent);
+        const Units discount = largest_discount(taxed, sum.net, share, step);
         add(discount, percent);
-        gross -= saved_by(discount, net, percent, step);
+        gross -= saved_by(discount, taxed, step);
         remaining -= sum.net + sum.tax;
     }
     add(gross, 0);

@@ -9,10 +9,10 @@
 namespace gavel::auction {
 
 // What a discount takes off a net sum and its tax.
-Units saved_by(Units discount, Units net, Percent percent, std::int64_t step);
+Units saved_by(Units discount, LinesAtRate lines, std::int64_t step);
 
 // The largest discount up to `most` that takes at most `gross` off a net sum and its tax.
-Units largest_discount(Units net, Percent percent, Units most, Units gross, std::int64_t step);
+Units largest_discount(const LinesAtRate& lines, Units most, Units gross, std::int64_t step);
 
 // The part of a discount of `gross` that is tax, on a line whose price includes tax. `line` is what
 // earlier discounts have left of it. REQUIRES: 0 <= gross <= line.priced_units()

@@ -109,6 +109,20 @@ struct TaxSum {
     bool operator==(const TaxSum&) const = default;
 };
 
+// The sums of all lines with one tax rate.
+struct LinesAtRate {
+    Percent percent = 0;
+    Units net = 0;         // of the lines that do not include tax; it is rounded once, on this sum
+    TaxSum included = {};  // of the others
+
+    void add(const InvoiceLine& line) {
+        (line.included_tax ? included.net : net) += line.units;
+        included.tax += line.included_tax.value_or(0);
+    }
+    // With tax.
+    Units total(std::int64_t step) const;
+};
+
 // What a party is charged: the whole position in a sale, or one document.
 struct Charges {
     std::vector<InvoiceLine> lines;
@@ -129,11 +143,10 @@ struct Charges {
         for (const InvoiceLine& line : lines) sum += line.units;
         return sum;
     }
-    // The sum at this rate on which tax is rounded: that of the lines that do not include it.
-    Units taxed_net(Percent percent) const {
-        Units sum = 0;
+    LinesAtRate at_rate(Percent percent) const {
+        LinesAtRate sum{percent};
         for (const InvoiceLine& line : lines) {
-            if (line.tax == percent && !line.included_tax) sum += line.units;
+            if (line.tax == percent) sum.add(line);
         }
         return sum;
     }
@@ -155,6 +168,16 @@ inline Units tax_on(Units net, Percent percent, std::int64_t step) {
 inline std::int64_t tax_in(std::int64_t gross, Percent percent, std::int64_t step) {
     const Units divisor = Units{hundred_percent + percent} * step;
     return static_cast<std::int64_t>((Units{gross} * percent + divisor / 2) / divisor * step);
+}
+
+// If discounts on the whole bill reach the lines that include tax, they take back that tax in
+// proportion. It was rounded for each line, so the rate would take back too much or too little.
+inline Units LinesAtRate::total(std::int64_t step) const {
+    const Units covered = std::clamp<Units>(-net, 0, std::max<Units>(included.net, 0));
+    const Units taken_back =
+        covered == 0 ? 0
+                     : (covered * (included.tax / step) + included.net / 2) / included.net * step;
+    return net + included.net + included.tax - taken_back + tax_on(net + covered, percent, step);
 }
 
 // The fee before rounding. Tiers are marginal: each applies to the part of the price within it.
@@ -188,23 +211,22 @@ inline bool costs_buyers_more(const Fees& after, const Fees& before, std::int64_
            std::any_of(before.premium.begin(), before.premium.end(), rises_at);
 }
 
-// Adds up lines with their tax. Tax is rounded once for each rate, on all lines that do not include
-// it, so the cost of a line depends on the lines before it.
+// Adds up lines with their tax. Because of rounding, the cost of a line depends on those before it.
 class RunningTotal {
   public:
     explicit RunningTotal(std::int64_t step) : step_(step) {}
     // Returns the amount by which the line raises the total.
     Units add(const InvoiceLine& line) {
-        if (line.included_tax || line.tax == 0) return line.priced_units();
-        Units& net = nets_[line.tax];
-        const Units before = tax_on(net, line.tax, step_);
-        net += line.units;
-        return line.units + tax_on(net, line.tax, step_) - before;
+        if (line.tax == 0) return line.priced_units();
+        LinesAtRate& sum = rates_.try_emplace(line.tax, LinesAtRate{line.tax}).first->second;
+        const Units before = sum.total(step_);
+        sum.add(line);
+        return sum.total(step_) - before;
     }
 
   private:
     std::int64_t step_;
-    std::map<Percent, Units> nets_;
+    std::map<Percent, LinesAtRate> rates_;
 };
 
 inline Charges with_tax(std::vector<InvoiceLine> lines, std::int64_t step) {

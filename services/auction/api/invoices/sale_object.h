@@ -116,10 +116,11 @@ class SaleObject : public JSONObject {
         });
         taxes(charges.taxes);
     }
-    // The id of an entry, and whether it stands.
+    // The id and the act of an entry, and whether it stands.
     void standing(const Party& of_party, Side side, const Payment& payment) {
         const auto position = static_cast<std::size_t>(&payment - of_party.entries(side).data());
         text("id", std::to_string(of_party.id_of_entry(side, position)));
+        if (payment.act != 0) text("act", std::to_string(payment.act));
         if (payment.standing == Payment::Standing::undo) flag("undo", true);
         if (payment.standing == Payment::Standing::undone) flag("undone", true);
     }

@@ -6,6 +6,7 @@
 #include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/command.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/auction/book/sums/allocation.h"
 
 namespace gavel::auction {
 namespace {
@@ -83,8 +84,16 @@ void note_result(Sale& sale, const Auction& auction, const BillingContext& conte
     const bool is_known = lot != ledger.lots.end();
     const auto former = is_known ? ledger.parties.find(lot->second.buyer) : ledger.parties.end();
     const std::int64_t former_price = is_known ? lot->second.price_units : 0;
+    const bool may_rise = ledger.has_one_allocation && former != ledger.parties.end() &&
+                          former->second.bought.contains(auction.id);
+    const std::int64_t behind_us =
+        may_rise ? time_behind_paid_lines(sale, former->second, true, auction.id) : 0;
     note_lot(ledger, auction, context.accounts, context.index, context.unix_us,
              context.rules_version);
+    if (behind_us != 0 && lot->second.buyer == former->first &&
+        lot->second.price_units > former_price) {
+        lot->second.joined_us = behind_us;
+    }
     if (!context.has_complete_documents() || former == ledger.parties.end() ||
         former->second.changed_index != context.index) {
         return;

@@ -271,14 +271,14 @@ Discounts discounts_for_refund(const Sale& sale, const Party& buyer, std::int64_
     const std::int64_t step = sale.details.currency.smallest_units();
     const Percent rate = buyer.is_exempt ? 0 : line.tax;
     const Charges position = position_of(sale, buyer);
-    const Units net = position.taxed_net(rate);
+    const LinesAtRate taxed = position.at_rate(rate);
     // A discount for the whole bill may have lowered the line's tax already.
     const Units most =
         rate == 0 ? -line.units : std::clamp<Units>(position.taxes.at(rate).net, 0, -line.units);
-    line.units = -static_cast<std::int64_t>(largest_discount(net, rate, most, gross, step));
+    line.units = -static_cast<std::int64_t>(largest_discount(taxed, most, gross, step));
     // Tax is rounded once for the whole bill, so one minor unit of the refund may be left over. It
     // becomes a separate discount without tax.
-    const Units rest = gross - saved_by(-line.units, net, rate, step);
+    const Units rest = gross - saved_by(-line.units, taxed, step);
     const bool is_from_rounding = rest == step && rate != 0 && line.units != 0;
     std::erase_if(discounts.lines, has_no_effect);
     if (is_from_rounding) {
@@ -365,9 +365,8 @@ void shrink_discounts(const Sale& sale, Party& buyer) {
         const Charges without = position_of(sale, buyer);
         if (without.total() < 0) continue;
         const Percent rate = buyer.is_exempt ? 0 : line->tax;
-        line->units = -static_cast<std::int64_t>(
-            largest_discount(without.taxed_net(rate), rate, given, without.total(),
-                             sale.details.currency.smallest_units()));
+        line->units = -static_cast<std::int64_t>(largest_discount(
+            without.at_rate(rate), given, without.total(), sale.details.currency.smallest_units()));
         break;
     }
     std::erase_if(buyer.free_lines,

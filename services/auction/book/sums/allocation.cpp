@@ -1,6 +1,8 @@
 #include "services/auction/book/sums/allocation.h"
 
 #include <algorithm>
+#include <functional>
+#include <map>
 #include <tuple>
 #include <utility>
 
@@ -42,7 +44,7 @@ class PaymentAllocator {
         pay_lines([](const Payment& payment, const Line& line) {
             return payment.arrived_us() < line.certified_us && !line.has_rejoined();
         });
-        pay_lines([](const Payment&, const Line&) { return true; });
+        pay_remaining_lines();
         spend_discounts();
         return result_;
     }
@@ -210,16 +212,70 @@ class PaymentAllocator {
     // does not change what the others have paid.
     void pay_lines(bool (*may_pay)(const Payment&, const Line&)) {
         for (std::size_t i = 0; i < payments_.size(); ++i) {
-            for (Line& line : result_.lines) {
-                if (may_pay(payments_[i], line) && line.joined_us <= payments_[i].time_us &&
-                    is_near(line.open, result_.uses[i].left, line.tolerance)) {
-                    spend(i, line);
-                }
-            }
-            for (Line& line : result_.lines) {
-                if (may_pay(payments_[i], line)) spend(i, line);
+            take_turn(i, [&](const Line& line) { return may_pay(payments_[i], line); });
+        }
+    }
+
+    void take_turn(std::size_t payment, const std::function<bool(const Line&)>& may_pay) {
+        for (Line& line : result_.lines) {
+            if (may_pay(line) && line.joined_us <= payments_[payment].time_us &&
+                is_near(line.open, result_.uses[payment].left, line.tolerance)) {
+                spend(payment, line);
             }
         }
+        for (Line& line : result_.lines) {
+            if (may_pay(line)) spend(payment, line);
+        }
+    }
+
+    // The position of the entry that has undone this payment, from format 35 on.
+    std::optional<std::size_t> undo_of(std::size_t payment) const {
+        if (payments_[payment].standing != Payment::Standing::undone) return std::nullopt;
+        const auto undo = std::ranges::find(payments_, buyer_.id_of_entry(Side::buyer, payment),
+                                            &Payment::undoes);
+        if (payments_[payment].units < 0 || undo == payments_.end()) return std::nullopt;
+        return static_cast<std::size_t>(undo - payments_.begin());
+    }
+
+    // An undone payment holds its lines until its undo, so the payments in between keep theirs.
+    // Meanwhile no money goes to a line that is newer than the undo.
+    void pay_remaining_lines() {
+        std::map<std::size_t, std::vector<Units>> held;  // by the undo's position, for each line
+        const auto may_pay = [&](const Line& line) {
+            return held.empty() || line.joined_us <= payments_[held.rbegin()->first].time_us;
+        };
+        for (std::size_t i = 0; i < payments_.size(); ++i) {
+            if (const auto undo = undo_of(i)) {
+                std::vector<Units>& parts = held[*undo];  // may_pay() must know this undo
+                parts = hold_lines(i, may_pay);
+            } else if (const auto undone = held.extract(i)) {
+                for (std::size_t k = 0; k < result_.lines.size(); ++k) {
+                    result_.lines[k].open += undone.mapped()[k];
+                }
+                for (std::size_t earlier = 0; earlier < i; ++earlier) take_turn(earlier, may_pay);
+            } else {
+                take_turn(i, may_pay);
+            }
+        }
+    }
+
+    // Lets an undone payment take its turn, without a trace. Returns what each line has taken.
+    std::vector<Units> hold_lines(std::size_t payment,
+                                  const std::function<bool(const Line&)>& may_pay) {
+        std::vector<Units> parts;
+        for (const Line& line : result_.lines) parts.push_back(line.open);
+        const std::int64_t settled_us = result_.settled_us;
+        const Units unpaid = std::exchange(unpaid_, payments_[payment].units);
+        result_.uses[payment].left = payments_[payment].units;
+        take_turn(payment, may_pay);
+        result_.uses[payment].left = 0;
+        result_.settled_us = settled_us;
+        unpaid_ = unpaid;
+        for (std::size_t k = 0; k < parts.size(); ++k) {
+            parts[k] -= result_.lines[k].open;
+            std::erase(result_.lines[k].paid_by, payment);
+        }
+        return parts;
     }
 
     void spend_discounts() {
@@ -265,6 +321,16 @@ std::optional<std::int64_t> certified_time_of(const GiftLine& gift,
 
 Allocation allocation_of(const Sale& sale, const Party& buyer) {
     return PaymentAllocator(sale, buyer).run();
+}
+
+std::int64_t time_behind_paid_lines(const Sale& sale, const Party& buyer, bool is_lot,
+                                    std::uint64_t id) {
+    const Allocation allocation = allocation_of(sale, buyer);
+    const Allocation::Line* const own = allocation.find(is_lot, id);
+    for (auto line = allocation.lines.rbegin(); own != nullptr && &*line != own; ++line) {
+        if (line->is_paid()) return line->joined_us + 1;
+    }
+    return 0;
 }
 
 }  // namespace gavel::auction

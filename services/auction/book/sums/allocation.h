@@ -60,4 +60,9 @@ std::optional<std::int64_t> certified_time_of(const GiftLine& gift,
 // open. A line that is added to the bill comes last, so it never makes another line unpaid.
 Allocation allocation_of(const Sale& sale, const Party& buyer);
 
+// The `joined_us` that a line needs before its cost rises, so that it takes no money of a newer
+// line that is paid; 0 if there is no such line.
+std::int64_t time_behind_paid_lines(const Sale& sale, const Party& buyer, bool is_lot,
+                                    std::uint64_t id);
+
 }  // namespace gavel::auction

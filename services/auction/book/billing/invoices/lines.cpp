@@ -8,6 +8,7 @@
 #include "services/auction/book/billing/orders/standing_orders.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/guests/returned_seats.h"
+#include "services/auction/book/sums/allocation.h"
 #include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/reductions.h"
 
@@ -39,6 +40,17 @@ void note_as_postage(const Sale& sale, Party& buyer, const std::string& address_
     if (!is_parcel_due(state)) return;
     buyer.delivery.priced_lots = lots_to_hand_over(sale, buyer);
     buyer.delivery.address_key = address_key;
+}
+
+// Call before a discount is removed, which raises the cost of the line that it names.
+void keep_others_paid(Sale& sale, Party& buyer, const ReducedLine& reduced) {
+    if (!sale.ledger.has_one_allocation || !reduced.names_line()) return;
+    const bool is_lot = reduced.of != ReducedLine::Of::free_line;
+    const std::int64_t behind_us = time_behind_paid_lines(sale, buyer, is_lot, reduced.id);
+    if (behind_us == 0) return;
+    (is_lot ? sale.ledger.lots.at(reduced.id).joined_us
+            : std::ranges::find(buyer.free_lines, reduced.id, &InvoiceLine::id)->joined_us) =
+        behind_us;
 }
 
 }  // namespace
@@ -102,6 +114,7 @@ Outcome decide(Sale& sale, const RemoveInvoiceLine& removal, const BillingContex
     const Party& known = sale.ledger.party(PartyId::of(removal.party));
     if (const auto refusal = refusal_to_restore(sale, known, *found)) return {.code = *refusal};
     Party& party = sale.ledger.change(removal.party, context.index);
+    keep_others_paid(sale, party, found->reduces);
     count_reduction(sale, party, *found, -1, context);
     // The buyer may have added this donation herself, so reduce her own sum. Otherwise the desk
     // could add a donation in its place that would pass as hers.

@@ -123,6 +123,15 @@ bool is_on_paid_invoices(const Ledger& ledger, const RecordPayment& payment, Auc
            std::ranges::any_of(payment.others, has_bought, &RecordPayment::OtherInvoice::party);
 }
 
+// Removing a mark undoes the newest entry with its amount, which may be that of another mark. The
+// lots of that mark are then paid by the entry that is left.
+void move_marks(Sale& sale, const Party& buyer, std::int64_t from_us, std::int64_t to_us) {
+    for (const AuctionId id : buyer.bought) {
+        LedgerLot& lot = sale.ledger.lots.at(id);
+        if (lot.marked_us == from_us) lot.marked_us = to_us;
+    }
+}
+
 // Adds the discounts of a refund, and notes in it what they take from the earlier ones.
 void add_refund_discounts(Sale& sale, Party& buyer, Payment& refund, std::vector<InvoiceLine> lines,
                           const BillingContext& context) {
@@ -272,6 +281,7 @@ std::uint32_t mark_lots(Sale& sale, const std::set<AuctionId>& ids, const MarkSe
         });
         const std::size_t changed_before = changed.size();
         Units sum = 0;
+        std::int64_t unmarked_us = 0;
         for (const AuctionId id : lots) {
             LedgerLot& lot = sale.ledger.lots.at(id);
             const LedgerLot before = lot;
@@ -285,7 +295,7 @@ std::uint32_t mark_lots(Sale& sale, const std::set<AuctionId>& ids, const MarkSe
                 lot.marked_us = now_us;
             } else if (mark.paid == false) {
                 sum -= std::exchange(lot.marked_units, 0);
-                lot.marked_us = 0;
+                unmarked_us = std::max(unmarked_us, std::exchange(lot.marked_us, 0));
             }
             if (mark.collected && *mark.collected != (lot.collected_us != 0)) {
                 lot.collected_us = *mark.collected ? now_us : 0;
@@ -303,9 +313,10 @@ std::uint32_t mark_lots(Sale& sale, const std::set<AuctionId>& ids, const MarkSe
             buyer.payments.back().act = context.act();
             const bool undoes =
                 part < 0 && context.rules_version >= Command::rules_with_undone_payments;
-            announce_if_refund(
-                sale, buyer, part, "", context,
-                undoes ? pair_with_opposite(sale, buyer, Side::buyer, context) : std::nullopt);
+            const auto undone =
+                undoes ? pair_with_opposite(sale, buyer, Side::buyer, context) : std::nullopt;
+            if (undone) move_marks(sale, buyer, undone->time_us, unmarked_us);
+            announce_if_refund(sale, buyer, part, "", context, undone);
             sum -= part;
         }
         if (is_payment) note_if_paid(sale, buyer, context);
