@@ -247,7 +247,7 @@ scenario('Undo takes back a cheque for two bills with its donation', async (room
   assert.deepEqual((await billOf(room, bob)).payments, [50]);
 
   await chooseOnLine(desk.page, 'Cheque', checkout.undo);
-  await desk.shows('dialog', checkout.undoPayment);
+  await desk.shows('dialog', '€100.00', '€50.00', 'Bob', checkout.undoPayment);
   await desk.confirm('Undo');
   await desk.shows(STATUS, 'The entry of €100.00 (Cheque) for', 'is undone.');
   assert.deepEqual((await billOf(room, bob)).payments, [50, -50]);

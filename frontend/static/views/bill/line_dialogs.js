@@ -38,6 +38,7 @@ export function askForLine(paper, path, hasTax, discounted) {
     amount.root.hidden = isDiscount && reduced.namesFreeTicket;
     rate.root.hidden = isDiscount && reduced.namesLine;
     rate.setHint(isDiscount ? texts.checkout.dividedHint : '');
+    amount.setHint(isDiscount ? reduced.taxHint : '');
   };
   for (const { root } of [kind, reduced]) root.addEventListener('input', show);
   show();

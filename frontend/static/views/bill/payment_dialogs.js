@@ -1,11 +1,12 @@
 // Asks for the payments that do not settle a balance: refunds, deposits, advances and reversals.
 
-import { reworded } from '../../connection/requests.js';
+import { readList } from '../../connection/lists.js';
+import { orNull, reworded } from '../../connection/requests.js';
 import { changePaper } from '../../connection/staff_requests.js';
 import { salePath } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
 import { formatTime } from '../../format/locale.js';
-import { AMOUNT_DECIMALS } from '../../limits.js';
+import { AMOUNT_DECIMALS, SHORT_ENTRIES_PAGE } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { select } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
@@ -143,15 +144,39 @@ export function askForAdvance(paper, pay) {
 }
 
 /**
+ * Lists the payments on other bills that the undo of this entry takes back too.
+ * @param {Paper} paper
+ * @param {Api.Payment} entry
+ * @returns {HTMLElement} empty until they are read
+ */
+function otherPayments(paper, { id, act, method }) {
+  const root = element('div', { role: 'status' });
+  /** @type {Promise<Api.PaymentList>} */
+  const reading = readList(`${salePath(paper.sale_id)}/payments?method=${method}`, ['payments'],
+    { limit: SHORT_ENTRIES_PAGE });
+  orNull(reading).then((list) => {
+    for (const one of list?.payments ?? []) {
+      if (one.act !== act || one.id === id || one.undone) continue;
+      const { account, bidder, name, paddle, amount } = one;
+      root.append(element('p', {},
+        paymentWords({ ...paper, account, bidder, name, paddle }, { amount, method })));
+    }
+  });
+  return root;
+}
+
+/**
  * The server takes back the entry together with everything that the same request has entered.
  * @param {Paper} paper
  * @param {Api.Payment} entry
  */
-export function askToUndo(paper, { id, amount, method }) {
-  const scope = amount > 0 ? texts.checkout.undoPayment : texts.checkout.undoRefund;
+export function askToUndo(paper, entry) {
+  const { id, act, amount, method } = entry;
+  const scope = () => (amount > 0 ? [otherPayments(paper, entry), texts.checkout.undoPayment]
+    : [texts.checkout.undoRefund]);
   return askAndSend({
     title: `${texts.checkout.undo}?`, action: texts.desk.undo,
-    content: [paymentWords(paper, { amount, method }), ...paper.payouts ? [] : [scope],
+    content: [paymentWords(paper, { amount, method }), ...paper.payouts || !act ? [] : scope(),
       texts.checkout.undoHint],
     send: async (_, onRetry) => {
       await changePaper('POST', `${salePath(paper.sale_id)}/payments/${id}/undo`, {}, onRetry)

@@ -41,7 +41,6 @@ export function unitsLeft(lines, line) {
 
 export class ReducedLineFields {
   #all;
-  #amount;
   #lines;
   #choice;
   #seats = new ReturnedSeats();
@@ -60,7 +59,6 @@ export class ReducedLineFields {
   constructor(paper, amount, withTax) {
     const { lines, currency } = paper;
     this.#all = lines;
-    this.#amount = amount;
     // A free ticket has nothing to refund.
     this.#lines = lines.filter((line) => line.kind !== 'discount' && !(withTax && isFree(line)));
     this.#choice = new Field(texts.checkout.reducedLine, element('select', { name: 'reduced' },
@@ -75,7 +73,7 @@ export class ReducedLineFields {
     this.#seats.load(paper).then(warn);
     this.#choice.control.addEventListener('input', () => {
       const line = this.#line;
-      this.#show(line);
+      this.#seats.show(line);
       this.#quantity.control.value = line && withTax && this.#seats.hasSeats
         ? this.#unitsFor(line, amount.peek({ currency }), currency) : '';
     });
@@ -99,13 +97,15 @@ export class ReducedLineFields {
   choose(line) {
     this.#choice.control.value = String(this.#lines.indexOf(line));
     this.#quantity.root.hidden = line.kind !== 'item';
-    this.#show(line);
+    this.#seats.show(line);
   }
 
-  /** @param {Api.InvoiceLine | undefined} line */
-  #show(line) {
-    this.#seats.show(line);
-    this.#amount.setHint(line?.amount_with_tax === undefined ? '' : texts.checkout.grossHint);
+  /** Says whether the amount includes tax. It is empty unless a price on the bill does. */
+  get taxHint() {
+    const isGross = (/** @type {Api.InvoiceLine} */ line) => line.amount_with_tax !== undefined;
+    if (!this.#lines.some(isGross)) return '';
+    const line = this.#lines.length === 1 ? this.#lines[0] : this.#line;
+    return line && isGross(line) ? texts.checkout.grossHint : texts.checkout.netHint;
   }
 
   get namesLine() { return this.#line !== undefined; }

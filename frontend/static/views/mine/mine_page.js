@@ -115,12 +115,13 @@ export class MinePage {
       .filter(({ balance, sale_id: id }) => (
         balance > 0 || this.#model.sales.find(id)?.state !== 'CLOSED'))
       .flatMap(({ lines, currency }) => lines.filter((line) => line.order_id !== undefined)
-        .map(({ id, kind, text = '', amount }) => {
+        .map(({ id, kind, text = '', amount, amount_with_tax: gross }) => {
           const discounts = lines.filter(({ reduces }) => reduces?.line === id);
           const count = discounts.reduce((sum, { reduces }) => sum + (reduces?.quantity ?? 0), 0);
           return {
             kind, currency, text: count > 0 ? texts.mine.returned({ order: text, count }) : text,
-            amount: discounts.reduce((sum, discount) => sum + discount.amount, amount),
+            amount: discounts.reduce((sum, one) => sum + (one.amount_with_tax ?? one.amount),
+              gross ?? amount),
           };
         }))
       .filter(({ amount }) => amount > 0);
