@@ -1,4 +1,4 @@
-"""The processor time of a bid on a lot with 10,000 bids, with and without a retraction among them."""
+"""The processor time of a bid on a lot with 10,000 bids, with and without a retraction."""
 
 from __future__ import annotations
 
@@ -43,8 +43,7 @@ def measure(bench: Bench) -> None:
     for name, one in (("Gavel", bench), ("baseline", bench.baseline)):
         if one is None:
             continue
-        with one.start(lambda folder, program=one.program: servers.gavel(
-                program, folder, settings={"ADMIN_TOKEN": TOKEN})) as server:
+        with one.gavel(settings={"ADMIN_TOKEN": TOKEN}) as server:
             results = one.in_turns({"without": lot_with_bids(one, server, False),
                                     "with": lot_with_bids(one, server, True)}, usual_rounds=9)
         without, after = median(results["without"], "us"), median(results["with"], "us")

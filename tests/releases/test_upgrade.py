@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import json
-import re
 import shutil
 import subprocess
 
@@ -36,10 +35,6 @@ def upgrade(process):
 
 def version_of(executable):
     return subprocess.check_output([executable, "--version"], text=True)
-
-
-def format_of(executable):
-    return int(re.search(r"format (\d+)", version_of(executable))[1])
 
 
 def post_as_house(node, path, body, headers=()):
@@ -95,6 +90,20 @@ class Upgrade:
             return leader is node
 
         wait_for(leads, 30, f"node {node.id} leads")
+
+    def cluster_with_an_old_follower(self):
+        """Also returns its leader, that follower, and a function for writes that must succeed."""
+        cluster = self.unstarted_cluster(3, environment={"RAFT_ELECTION_TIMEOUT_MS": "2000-3000"})
+        leader, _, old = cluster.nodes.values()
+        old.process.executable = self.previous
+        self.lead(cluster.start(), leader)
+
+        def post(path, **body):
+            answer = post_as_house(leader, path, body)
+            self.assertLess(answer.status, 300, answer.text)
+            return answer.json
+
+        return cluster, leader, old, post
 
     def assert_waits_for_the_upgrade(self, node, fields):
         def is_refused():
@@ -264,15 +273,7 @@ class From05(Upgrade, RaftTest):
                   "seat_question": {"text": "Meal", "choices": ["Fish", "Beans"]}}
 
     def test_payments_go_on_beside_the_release_and_their_new_fields_wait_for_the_upgrade(self):
-        cluster = self.unstarted_cluster(3, environment={"RAFT_ELECTION_TIMEOUT_MS": "2000-3000"})
-        leader, _, old = cluster.nodes.values()
-        old.process.executable = self.previous
-        self.lead(cluster.start(), leader)
-
-        def post(path, **body):
-            answer = post_as_house(leader, path, body)
-            self.assertLess(answer.status, 300, answer.text)
-            return answer.json
+        cluster, leader, old, post = self.cluster_with_an_old_follower()
 
         def refund_messages(query="?last_kind=255"):
             queued = leader.call("GET", "/messages" + query).json["messages"]
@@ -316,10 +317,40 @@ class From05(Upgrade, RaftTest):
 
 class From06(Upgrade, RaftTest):
     release = "0.6"
-    new_fields = {}
+    new_fields = {}  # neither an auction nor a sale has one
 
-    def test_a_newer_format_has_a_field_here_that_the_release_does_not_know(self):
-        self.assertEqual(bool(self.new_fields), format_of(EXECUTABLE) > format_of(self.previous))
+    def test_bills_go_on_beside_the_release_and_acts_wait_for_the_upgrade(self):
+        cluster, leader, old, post = self.cluster_with_an_old_follower()
+
+        def is_lot_paid():
+            [winner] = leader.call("GET", "/settlement", None, {
+                "Gavel-Cluster-Token": leader.process.environment["CLUSTER_TOKEN"],
+                "Gavel-Caller": "house"}).json["winners"]
+            return "paid_at" in winner["lots"][0].get("settlement", {})
+
+        sale = post("/sales", name="Gala", currency="EUR")["sale"]["id"]
+        post(f"/sales/{sale}/open")
+        lot = post("/auctions", sale_id=sale, name="Vase", starting_bid=1)["auction"]["id"]
+        post(f"/auctions/{lot}/bid", bidder="ann", amount=500)
+        post(f"/auctions/{lot}/close")
+        bill = f"/sales/{sale}/invoices/ann"
+        paid = post(bill + "/payments", amount=510, donation=10, method="cash")
+        post(bill + "/lines", kind="donation", amount=20)
+        self.assertEqual(("has_acts" in paid, is_lot_paid()), (False, False))
+        undo = f"/sales/{sale}/payments/{paid['invoice']['payments'][0]['id']}/undo"
+        book = {"name": "Book", "price": 15, "tax_percent": 19, "price_includes_tax": True}
+        hand_over = {"amount": 1, "method": "cash", "collected": [lot]}
+        for path, body in ((undo, {}), (f"/sales/{sale}/items", book),
+                           (bill + "/payments", hand_over)):
+            self.assert_answer(post_as_house(leader, path, body), 503)
+        cluster.wait_equal_books()
+
+        upgrade(old.process)
+        wait_for(lambda: post_as_house(leader, f"/sales/{sale}/items", book).status < 300, 30,
+                 "all nodes know the new field")
+        self.assertTrue(is_lot_paid())
+        self.assertEqual(post(undo)["invoice"]["balance"], 530)
+        cluster.wait_equal_books()
 
 
 class SetupOfMachines(MachinesTest):
