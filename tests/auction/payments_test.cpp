@@ -242,7 +242,11 @@ TEST_CASE("payments: a refund reopens neither a line whose price it has lowered,
     g.next_day();
     g.done(g.payment(-30));
     CHECK(g.reopened() == 30);
-    g.done(g.payment(2'030));
+    g.next_day();
+    g.sell_lot(60, 0);
+    g.done(g.payment(2'060));
+    CHECK(g.reopened() == 30);
+    g.done(g.payment(30));
     g.next_day();
     g.sell_lot(400, 0);
     CHECK(g.reopened() == 0);

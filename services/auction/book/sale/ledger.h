@@ -67,10 +67,10 @@ struct Payment {
     // Before format 32, every entry stands.
     Standing standing = Standing::stands;
     // The rest is empty before format 35.
+    bool is_mailed = false;  // a refund of tickets, of which the buyer gets a mail
     std::uint64_t act = 0;   // the index of the log entry that has entered it
     PaymentId moved_id = 0;  // its id, once a merge has moved it
     PaymentId undoes = 0;    // of an undo: the entry that it takes back
-    bool is_mailed = false;  // a refund of tickets, of which the buyer gets a mail
     // By tax rate: what a refund has taken from the discounts on the whole bill, so that the total
     // did not become negative. An amount is negative if it has moved to this rate.
     std::map<Percent, std::int64_t> displaced_discounts = {};

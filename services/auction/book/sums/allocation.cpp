@@ -117,6 +117,7 @@ class PaymentAllocator {
         Line& line = result_.lines.back();
         const InvoiceLine left = after_reductions(buyer_, charged);
         line.open += sale_.ledger.has_one_allocation ? total_.add(left) : gross(left.units);
+        line.cost = line.open;
         if (charged.tax != 0) line.tolerance += step;
         if (line.order != 0) line.tolerance += step * taxed_lines_beside(line.order);
         if (line.order != 0 && sale_.ledger.order(line.order).is_prepaid) {

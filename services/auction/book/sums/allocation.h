@@ -21,7 +21,8 @@ struct Allocation {
         std::int64_t added_us = 0;      // 0 for a line without an order from before format 28
         std::int64_t joined_us = 0;     // the same, unless it has joined this bill later
         std::int64_t certified_us = 0;  // its date on a valid or waiting gift receipt; 0: none
-        Units open = 0;                 // with tax, after the discounts that name it
+        Units cost = 0;                 // with tax, after the discounts that name it
+        Units open = 0;                 // of the cost
         // Tax is rounded once for the whole bill, so this much may stay open on a paid line.
         std::int64_t tolerance = 0;
         std::vector<std::size_t> paid_by = {};  // positions in Party::payments

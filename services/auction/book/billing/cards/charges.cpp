@@ -141,21 +141,31 @@ bool has_lines_of_desk(const Party& buyer) {
     return donated > buyer.own_donations;
 }
 
-// A refund cannot have reopened a line that was added after it.
+// It is at most the lowest balance since the last refund. So a charge of the bill's other part does
+// not count as paying it, whichever line that charge has paid.
 Units reopened_by_refunds(const Sale& sale, const Party& buyer) {
     Units refunded = 0;
-    std::int64_t last_us = 0;
-    for (const Payment& one : buyer.payments) {
-        if (!may_reopen_debt(buyer, one)) continue;
-        refunded -= one.units;
-        last_us = std::max(last_us, one.time_us);
+    std::size_t last = 0;
+    for (std::size_t i = 0; i < buyer.payments.size(); ++i) {
+        if (!may_reopen_debt(buyer, buyer.payments[i])) continue;
+        refunded -= buyer.payments[i].units;
+        last = i;
     }
     if (refunded == 0) return 0;
-    Units open = 0;
-    for (const Allocation::Line& line : allocation_of(sale, buyer).lines) {
-        if (line.added_us <= last_us && !line.is_paid()) open += line.open;
+    const Allocation allocation = allocation_of(sale, buyer);
+    Units balance = balance_of(sale, buyer);
+    Units lowest = std::min(refunded, balance);
+    for (std::size_t i = buyer.payments.size(); i-- > last;) {
+        const Payment& entry = buyer.payments[i];
+        if (!entry.stands()) continue;
+        Units then = balance;
+        for (const Allocation::Line& line : allocation.lines) {
+            if (line.added_us > entry.time_us) then -= line.cost;
+        }
+        lowest = std::min(lowest, then);
+        balance += entry.units;
     }
-    return std::min({refunded, open, std::max<Units>(balance_of(sale, buyer), 0)});
+    return std::max<Units>(lowest, 0);
 }
 
 const CardCharge* last_charge(const Party& buyer) {

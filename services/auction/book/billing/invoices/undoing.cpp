@@ -147,9 +147,9 @@ std::optional<UndoneEntry> pair_undo(const Sale& sale, Party& party, Side side,
     undo.standing = Payment::Standing::undo;
     if (!context.has_acts()) return std::nullopt;
     undo.undoes = party.id_of_entry(side, position);
-    const UndoneEntry undone{undo.undoes, entry.kind(side),
-                             payment_methods.at(static_cast<std::size_t>(entry.method)),
-                             entry.time_us, entry.by};
+    UndoneEntry undone{undo.undoes, entry.kind(side),
+                       payment_methods.at(static_cast<std::size_t>(entry.method)), entry.time_us,
+                       entry.by};
     announce_undo(sale, party, side == Side::buyer ? entry.units : -entry.units, undone, context);
     if (side == Side::buyer) correct_if_confirmed(sale, party, position, context);
     return undone;
