@@ -23,6 +23,16 @@ int calendar_sequence(std::int64_t written_at) {
     return static_cast<int>(std::clamp<std::int64_t>(written_at - year_2025, 0, INT_MAX));
 }
 
+// RFC 5546, section 3.2.1, requires it for METHOD:PUBLISH. A parameter cannot contain a quote.
+icalproperty* organizer_of(const CalendarEntry& entry) {
+    icalproperty* const organizer =
+        icalproperty_new_organizer(("mailto:" + entry.organizer_email).c_str());
+    std::string name = entry.organizer;
+    std::erase(name, '"');
+    if (!name.empty()) icalproperty_add_parameter(organizer, icalparameter_new_cn(name.c_str()));
+    return organizer;
+}
+
 }  // namespace
 
 std::string calendar_file(const CalendarEntry& entry) {
@@ -38,6 +48,9 @@ std::string calendar_file(const CalendarEntry& entry) {
     icalcomponent_set_sequence(event, calendar_sequence(entry.written_at));
     icalcomponent_set_dtstamp(event, calendar_time(entry.written_at));
     icalcomponent_set_dtstart(event, calendar_time(entry.starts_at));
+    if (entry.ends_at > entry.starts_at)
+        icalcomponent_set_dtend(event, calendar_time(entry.ends_at));
+    icalcomponent_add_property(event, organizer_of(entry));
     icalcomponent_set_summary(event, entry.title.c_str());
     if (!entry.place.empty()) icalcomponent_set_location(event, entry.place.c_str());
     icalcomponent_add_property(event, icalproperty_new_url(entry.url.c_str()));

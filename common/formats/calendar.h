@@ -13,7 +13,10 @@ struct CalendarEntry {
     std::string title;
     std::string place;  // "": none
     std::string url;
+    std::string organizer;  // a name; "": none
+    std::string organizer_email;
     std::int64_t starts_at = 0;
+    std::int64_t ends_at = 0;  // 0: not known
     std::int64_t written_at = 0;
 };
 

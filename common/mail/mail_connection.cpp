@@ -108,7 +108,11 @@ void add_html(CURL* curl, curl_mime* whole, const Mail& mail) {
     add_text(related, mail.html, type);
     for (const auto& picture : mail.pictures) {
         const std::string id = "Content-ID: <" + picture->content_id() + '>';
-        curl_slist* const headers = curl_slist_append(nullptr, "Content-Disposition: inline");
+        // A mail program that shows no HTML offers the picture as a file.
+        const std::string disposition = "Content-Disposition: inline; filename=\"" + picture->name +
+                                        '.' + picture->type.substr(picture->type.find('/') + 1) +
+                                        '"';
+        curl_slist* const headers = curl_slist_append(nullptr, disposition.c_str());
         curl_mime_headers(add_file(related, *picture), curl_slist_append(headers, id.c_str()), 1);
     }
 }

@@ -290,11 +290,11 @@ AuctionListQuery AuctionListQuery::read(const JSONRequest& request) {
             throw invalid_field(name, name + " is longer than " +
                                           std::to_string(limits::max_search_bytes) + " bytes");
         }
-        return text.empty() ? std::nullopt : std::optional(searchable_text(normalize_name(text)));
+        return text.empty() ? std::nullopt : std::optional(normalize_name(text));
     };
     query.sale_id = read_sale_query(request);
-    query.words = read_search("q");
-    query.category = read_search("category");
+    if (const auto typed = read_search("q")) query.words.emplace(*typed);
+    if (const auto name = read_search("category")) query.category = searchable_text(*name);
     query.paged = limit || after || status || query.is_search();
     query.limit = static_cast<std::size_t>(
         limit.value_or(query.is_search() ? limits::max_listed_auctions : default_page));

@@ -15,6 +15,7 @@
 #include "common/http/response.h"
 #include "services/contract/account.h"
 #include "services/contract/event.h"
+#include "services/contract/search.h"
 
 // Reads the fields of requests. The functions `read_...` throw HTTPError 400, with the error texts
 // of the recorded contract (tests/contract).
@@ -105,8 +106,8 @@ struct AuctionListQuery {
     std::optional<AuctionStatus> status;
     // A search is always paged, by default with limits::max_listed_auctions.
     std::optional<std::uint64_t> sale_id;  // its lots, in catalogue order
-    std::optional<std::string> words;      // searchable_text()
-    std::optional<std::string> category;   // likewise
+    std::optional<SearchWords> words;
+    std::optional<std::string> category;  // searchable_text()
 
     bool is_search() const { return sale_id || words || category; }
 

@@ -356,6 +356,8 @@ inline constexpr std::size_t max_paddle_bytes = 20;        // longer: 400
 inline constexpr std::size_t max_merged_accounts = 20;     // into one; more: 409
 inline constexpr std::size_t max_new_accounts = 500;       // more in a request: 400
 inline constexpr std::size_t max_guests = 50'000;          // entries of a sale's list; then 409
+inline constexpr std::int64_t max_party_size = 100;        // of one entry; more: 400
+inline constexpr std::size_t max_changed_contacts = 50;    // accounts in a request; more: 400
 inline constexpr std::size_t max_changed_guests = 1'000;   // in one request; more: 400
 inline constexpr std::size_t max_table_bytes = 40;         // of a guest; longer: 400
 inline constexpr std::size_t max_guest_query_bytes = 200;  // longer: 400
@@ -492,6 +494,7 @@ inline constexpr std::size_t max_pushed_lots = 3;             // that a notifica
 inline constexpr std::int64_t mail_call_timeout_ms = 28'000;  // then the attempt has failed
 inline constexpr std::size_t max_queued_recipients = 1'000;   // in one entry of the log
 inline constexpr std::size_t max_message_entries = 1'000;     // within message_keep_us; more: 409
+inline constexpr std::size_t max_ticket_entries = 10'000;     // likewise, for tickets by mail
 inline constexpr std::size_t max_announcements = 20;          // likewise
 // A longer subject or text of an announcement gets 400.
 inline constexpr std::size_t max_announcement_subject_bytes = 200;

@@ -44,7 +44,8 @@ const char* to_string(Notice::Kind kind) {
                                   "ticket_announcement",
                                   "guest_announcement",
                                   "payment_undone",
-                                  "refund_corrected"};
+                                  "refund_corrected",
+                                  "ticket"};
     static_assert(names.size() == static_cast<std::size_t>(Notice::last_kind) + 1);
     return names.at(static_cast<std::size_t>(kind));
 }

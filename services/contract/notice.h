@@ -63,8 +63,9 @@ struct Notice {
         // From format 35 on:
         payment_undone,    // only for webhooks that request it
         refund_corrected,  // only for a mail, after the undo of a refund that was mailed
+        ticket,            // only for a mail with the seats that the buyer has when it is sent
     };
-    static constexpr Kind last_kind = Kind::refund_corrected;
+    static constexpr Kind last_kind = Kind::ticket;
     // The public ones.
     static constexpr Kind kinds[] = {Kind::won,      Kind::outbid,  Kind::lost,     Kind::unsold,
                                      Kind::extended, Kind::offered, Kind::corrected};
@@ -122,11 +123,11 @@ struct Notice {
     static constexpr bool is_announcement(Kind of_kind) {
         return of_kind == Kind::ticket_announcement || of_kind == Kind::guest_announcement;
     }
-    // A purchase, a refund of tickets, or an announcement.
+    // A purchase, a ticket, a refund of tickets, or an announcement.
     static constexpr bool is_about_event(Kind of_kind) {
         return of_kind == Kind::order_paid || of_kind == Kind::purchase_placed ||
                of_kind == Kind::tickets_refunded || of_kind == Kind::refund_corrected ||
-               is_announcement(of_kind);
+               of_kind == Kind::ticket || is_announcement(of_kind);
     }
     bool is_about_refund_or_dispute() const {
         return kind >= Kind::refund_recorded && kind <= Kind::dispute_lost;

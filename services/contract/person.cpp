@@ -7,6 +7,7 @@
 #include "common/http/response.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
+#include "services/contract/names.h"
 
 namespace gavel {
 namespace {
@@ -111,6 +112,16 @@ std::string email_of(const nlohmann::json& person, const std::string& account) {
                                     : text_member(person, "email");
 }
 
+std::map<std::uint64_t, std::string> other_names_of(const nlohmann::json& person) {
+    std::map<std::uint64_t, std::string> names;
+    const auto others = person.value("other_names", nlohmann::json::object());
+    for (const auto& other : others.items()) {
+        if (const auto number = parse_id(other.key()))
+            names[*number] = text_member(others, other.key().c_str());
+    }
+    return names;
+}
+
 bool is_from_desk(const nlohmann::json& person, std::string_view email) {
     const auto marks = person.find("desk_emails");
     return marks != person.end() && marks->contains(email_identity(email));
@@ -166,8 +177,12 @@ nlohmann::json joined_person(nlohmann::json person, const nlohmann::json& merged
         add({{"other_emails", {{account, merged["email"]}}}});
     }
     for (const char* member : {"name", "language", "region", "address", "tax_number"}) fill(member);
-    for (const char* list : {"other_emails", "desk_emails", "subjects", "passkeys", "cards", "push",
-                             "parcel_addresses"}) {
+    if (const std::string name = text_member(merged, "name");
+        !name.empty() && !is_same_name(name, text_member(person, "name"))) {
+        add({{"other_names", {{account, name}}}});
+    }
+    for (const char* list : {"other_emails", "other_names", "desk_emails", "subjects", "passkeys",
+                             "cards", "push", "parcel_addresses"}) {
         const nlohmann::json entries = merged.value(list, nlohmann::json::object());
         for (const auto& entry : entries.items()) add({{list, {{entry.key(), entry.value()}}}});
     }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <string_view>
@@ -16,6 +17,7 @@
 //                issued up to the version `through` of the people
 //     key        the secret in the unsubscribe link for `email`
 //     other_emails   {ACCOUNT: address}, of merged accounts; they sign in until `email` changes
+//     other_names    {ACCOUNT: name}, of merged accounts whose names differ from `name`
 //     desk_emails    {IDENTITY: true}: those of these addresses that the desk has entered
 //     quiet      true: the person wants no mails about lots
 //     subjects   {"ISSUER SUBJECT": true}, the identities at OpenID Connect providers
@@ -47,6 +49,8 @@ nlohmann::json patched_person(nlohmann::json person, const nlohmann::json& patch
 // The address that belongs to `account`, which is one of the person's numbers: the one that a
 // merged account has brought along, or else the person's own. "" if there is none.
 std::string email_of(const nlohmann::json& person, const std::string& account);
+// The member `other_names`, by account.
+std::map<std::uint64_t, std::string> other_names_of(const nlohmann::json& person);
 // False also if a release before 0.6 has stored the address, since those did not record its origin.
 bool is_from_desk(const nlohmann::json& person, std::string_view email);
 

@@ -148,10 +148,10 @@ constexpr std::string_view of_lot =
     "hammer_tax_percent value";
 constexpr std::string_view of_item =
     "price levels stock max_per_buyer goal value tax_percent available_in_preview admits "
-    "available_after_close price_includes_tax seats";
+    "available_after_close price_includes_tax seats on_sale_until";
 constexpr std::string_view of_sale =
     "currency time_zone opens_at closes_at interval_seconds listed defaults rehearsal fees "
-    "guest_limit card_limit delivery starts_at goal capacity tickets_approve pay_at_door";
+    "guest_limit card_limit delivery starts_at ends_at goal capacity tickets_approve pay_at_door";
 constexpr std::string_view of_house =
     "currency time_zone bidder_names staff_sign_in iban bic account_holder payment_link tax_number";
 
@@ -446,6 +446,8 @@ std::vector<Route> rest_routes() {
         {"POST", "/api/accounts", by_log(desk),
          audited("count role limit expires_at paddle paddles"), &AccountsAPI::create_accounts,
          with_secret()},
+        {"PATCH", "/api/accounts", desk, audited(), with_deadline(&AccountsAPI::change_contacts),
+         run_again()},
         {"GET", "/api/accounts/<account>", any_account, unaudited, &AccountsAPI::read_one_account},
         {"PATCH", "/api/accounts/<account>", active_accounts,
          audited("role state limit messages paddle"), with_deadline(&AccountsAPI::change_account),

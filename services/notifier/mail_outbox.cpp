@@ -50,7 +50,7 @@ void MailOutbox::enqueue(std::int64_t first_new_notice) {
         bit_of(Kind::charge_failed) | bit_of(Kind::order_paid) | bit_of(Kind::parcel_sent) |
         bit_of(Kind::purchase_placed) | bit_of(Kind::tickets_refunded) |
         bit_of(Kind::refund_corrected) | bit_of(Kind::ticket_announcement) |
-        bit_of(Kind::guest_announcement);
+        bit_of(Kind::guest_announcement) | bit_of(Kind::ticket);
     file_.run(
         "INSERT INTO deliveries(webhook_id, notice_id, recipient, due_us)"
         " SELECT webhooks.id, notices.id, notices.recipient, time_us + iif(kind = 0, ?3, ?4)"

@@ -69,7 +69,8 @@ TEST_CASE("each detail of a lot is stored, shown and hashed, after a create and 
             CAPTURE(lot == edited);
             CHECK(b.shown(lot)[name] == value);
             CHECK(proof_of(b.at(lot), "log").find('"' + name + "\":") != std::string::npos);
-            if (row.searched != nullptr) CHECK(SearchText(b.at(lot)).has_words("zebra"));
+            if (row.searched != nullptr)
+                CHECK(SearchText(b.at(lot)).has_words(SearchWords("zebra")));
         }
         b.change(edited, {{name, nullptr}});
         CHECK_FALSE(b.shown(edited).contains(name));

@@ -13,8 +13,9 @@ namespace {
 // Like "500, 100, 0": lots, gifts and tickets.
 std::string raised_text(const GalaBook& g) {
     const Raised raised = raised_in(g.book, g.sale_at(g.id)).value_or(Raised());
-    return std::to_string(g.pounds(raised.lots)) + ", " + std::to_string(g.pounds(raised.gifts)) +
-           ", " + std::to_string(g.pounds(raised.tickets));
+    return std::to_string(GalaBook::pounds(raised.lots)) + ", " +
+           std::to_string(GalaBook::pounds(raised.gifts)) + ", " +
+           std::to_string(GalaBook::pounds(raised.tickets));
 }
 
 TEST_CASE("raised: a refunded lot no longer counts, and a round-up does") {

@@ -1,9 +1,11 @@
 #include <doctest/doctest.h>
 
 #include <cstdint>
+#include <random>
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/guests/seating.h"
@@ -46,6 +48,11 @@ struct DoorBook : GalaBook {
         const HeadCount people = Seating(sale_at(id), book.accounts()).head_count();
         return std::to_string(people.arrived) + " of " + std::to_string(people.expected);
     }
+    std::string coming() const {
+        const HeadCount people = book.head_count(sale_at(id));
+        return std::to_string(people.here) + " of " + std::to_string(people.coming);
+    }
+    void enter(GuestChange entry) { accept(ChangeGuests{id, {std::move(entry)}}); }
     std::string paddle(AccountNumber number) const {
         return paddle_in(&sale_at(id), book.accounts(), number);
     }
@@ -228,6 +235,138 @@ TEST_CASE("seats: a companion with an account is counted once") {
     }
     REQUIRE(g.send(later) == OutcomeCode::accounts_changed);
     CHECK((g.count() == "1 of 4" && g.states() == "uUuu"));
+}
+
+TEST_CASE("coming: with tickets, an invited guest counts only once she is marked or inside") {
+    DoorBook g;
+    g.enter({.account = 2, .companions = 2});
+    g.enter({.account = 3});
+    CHECK((g.coming() == "0 of 4" && g.count() == "0 of 6"));
+    g.enter({.account = 2, .is_coming = true});
+    CHECK(g.coming() == "0 of 7");
+    g.accept(RecordArrival{g.id, 2});
+    g.accept(RecordArrival{g.id, 3});
+    CHECK((g.coming() == "4 of 8" && g.count() == "2 of 6"));
+}
+
+TEST_CASE("coming: a sale without tickets counts its list with the sizes of parties") {
+    GalaBook g;
+    g.done({.action = ChangeGuests{g.id,
+                                   {{.account = 1, .companions = 7},
+                                    {.account = 2, .is_checked_in = true, .companions = 1}}}});
+    CHECK(g.book.head_count(g.sale_at(g.id)) == HeadCount{2, 1, 10, 2});
+}
+
+TEST_CASE("coming: a marked party takes room until a seat replaces its mark") {
+    DoorBook g;
+    g.accept(EditSale{.sale_id = g.id, .capacity = 7});
+    g.enter({.account = 1, .is_coming = true});
+    g.enter({.account = 2, .is_coming = true, .companions = 2});
+    CHECK((!g.guest(1).is_coming && g.sale_at(g.id).seats_left() == 0));
+    CHECK(g.send(PlaceOrder{g.id, "#3", GalaBook::seat, 1}) == OutcomeCode::over_capacity);
+    std::int64_t coming = 4;
+    SUBCASE("she buys tickets") {
+        g.book_seats(2, "#2");
+        coming = 6;
+    }
+    SUBCASE("she becomes a companion") {
+        g.accept(g.change(2, {.account = 2}));
+    }
+    SUBCASE("she is merged with a buyer") {
+        REQUIRE(g.send(MergeAccounts{2, 1}) == OutcomeCode::accounts_changed);
+    }
+    CHECK(g.book.head_count(g.sale_at(g.id)).coming == coming);
+    CHECK(g.sale_at(g.id).seats_left() == 7 - coming);
+}
+
+TEST_CASE("tickets: guests order none after the event or the offer has ended, but the desk does") {
+    DoorBook g;
+    const auto order = [&g](ItemId item, std::int64_t amount, const char* caller) {
+        return g.code({.caller = caller, .action = PlaceOrder{g.id, "#2", item, 1, amount}});
+    };
+    const std::int64_t end_us = g.book.public_clock().at(g.book.time_us()) + 1'000'000;
+    SUBCASE("the event") {
+        CHECK(g.send(EditSale{.sale_id = g.id, .starts_at_us = end_us, .ends_at_us = end_us}) ==
+              OutcomeCode::ends_before_start);
+        g.accept(EditSale{.sale_id = g.id, .ends_at_us = end_us});
+        g.accept(SetItem{.sale_id = g.id, .item = GalaBook::seat, .on_sale_until_us = 2 * end_us});
+    }
+    SUBCASE("the offer") {
+        g.accept(SetItem{.sale_id = g.id, .item = GalaBook::seat, .on_sale_until_us = end_us});
+    }
+    CHECK(order(GalaBook::seat, 0, "#2") == OutcomeCode::accepted);
+    g.now_us += 1'000'000;
+    CHECK(order(GalaBook::seat, 0, "#2") == OutcomeCode::offer_over);
+    CHECK(order(GalaBook::appeal, GalaBook::pound, "#2") == OutcomeCode::accepted);
+    CHECK(order(GalaBook::seat, 0, "#0") == OutcomeCode::accepted);
+}
+
+TEST_CASE("tickets: a change of seats is mailed once to each buyer, and only on request") {
+    DoorBook g;
+    const auto mails = [&g] { return g.messages(Notice::Kind::ticket).size(); };
+    g.book_seats(1, "#2");
+    g.book_seats(1, "#2");
+    g.book_seats(1, "#3");
+    g.give(5, "#3");
+    g.accept(VoidOrder{g.id, "", GalaBook::seat, 4});
+    g.accept(VoidOrder{g.id, "", GalaBook::appeal, 5, false, true});
+    CHECK(mails() == 0);
+    Action back = g.give_back(1);
+    std::get<AddInvoiceLine>(back).notifies = true;
+    g.accept(back);
+    g.accept(RemoveInvoiceLine{g.id, "#1", g.party().last_free_line, Side::buyer, true});
+    CHECK(mails() == 2);
+    const ReleaseTickets release{
+        .sale_id = g.id, .unpaid = true, .buyers = {"#2", "#3"}, .notifies = true};
+    g.accept(release);
+    g.accept(release);
+    CHECK(mails() == 3);
+    g.enter({.account = 1, .sends_ticket = true});
+    CHECK(g.send(ChangeGuests{g.id, {{.account = 2, .sends_ticket = true}}}) ==
+          OutcomeCode::no_ticket);
+    CHECK(mails() == 4);
+}
+
+TEST_CASE("seats: those of a scope equal those of the whole sale, and so does the cached count") {
+    constexpr AccountNumber guests = 9;
+    for (unsigned seed = 1; seed <= 60; ++seed) {
+        CAPTURE(seed);
+        std::minstd_rand random(seed);
+        const auto upto = [&random](std::uint32_t most) {
+            return 1 + static_cast<std::uint32_t>(random() % most);
+        };
+        DoorBook g;
+        g.apply({.action = CreateAccounts{guests - 3, {Role::bidder, any_amount}}});
+        g.accept(SetItem{.sale_id = g.id, .item = GalaBook::seat, .stock = 200});
+        for (int step = 0; step < 50; ++step) {
+            const AccountNumber one = upto(guests);
+            const AccountNumber other = upto(guests);
+            const SeatId any{upto(8), upto(2)};
+            const bool yes = upto(3) != 1;
+            const std::vector<Action> actions{
+                PlaceOrder{g.id, yes ? name_of_account(one) : "walker", GalaBook::seat, upto(3)},
+                ChangeSeats{g.id, {{any, {.account = yes ? one : 0}}}},
+                ChangeSeats{g.id, {{any, {.has_arrived = yes}}}},
+                RecordArrival{.sale_id = g.id, .account = one, .is_undo = !yes},
+                ChangeGuests{g.id, {{.account = one, .is_checked_in = yes}}},
+                ChangeGuests{
+                    g.id,
+                    {{.account = one, .removes = !yes, .is_coming = true, .companions = upto(3)}}},
+                yes ? g.give_back(1) : VoidOrder{g.id, "", GalaBook::seat, any.order},
+                step < 35 ? g.payment(100).action
+                : yes     ? Action(MergeAccounts{one, other})
+                          : SetAccount{.account = one, .state = AccountState::deleted}};
+            g.apply({.action = actions[upto(8) - 1]});
+
+            const Sale& sale = g.sale_at(g.id);
+            const Seating whole(sale, g.book.accounts());
+            REQUIRE(g.book.head_count(sale) == whole.head_count());
+            const Seating part(sale, g.book.accounts(), SeatScope{{other}});
+            const AccountNumber holder = g.book.accounts().holder_of(other);
+            REQUIRE(part.used_by(holder).size() == whole.used_by(holder).size());
+            for (const Seat& seat : part.all()) REQUIRE(seat == *whole.find(seat.id));
+        }
+    }
 }
 
 }  // namespace

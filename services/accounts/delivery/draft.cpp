@@ -74,6 +74,7 @@ bool can_be_turned_off(Notice::Kind kind) {
         case Kind::tickets_refunded:
         case Kind::payment_undone:
         case Kind::refund_corrected:
+        case Kind::ticket:
         case Kind::ticket_announcement:
         case Kind::charge_succeeded:
         case Kind::charge_failed: return false;

@@ -34,6 +34,14 @@ class EventMailWriter {
                                   text, "", invoices_button(head_, letter_.link_secret), "");
     }
 
+    Mail present_seats() const {
+        if (seats_ > 0) return ticket(say("ticket.current") + "\n\n" + lines() + how_to_pay());
+        return head_.button_mail(
+            say("ticket.cancelledSubject"),
+            {say("ticket.cancelled") + ' ' + say("refund.seats") + "\n\n" + say("link.event"),
+             say("button.event"), sale_path_});
+    }
+
     Mail refund() const {
         const bool corrects = letter_.kind == Notice::Kind::refund_corrected;
         return head_.payment_mail(
@@ -80,7 +88,8 @@ class EventMailWriter {
 
     std::string how_to_pay() const {
         const Money due{letter_.facts.at("due_units")};
-        if (is_paid_by_card() || due.units == 0) return "";
+        if (is_paid_by_card() || letter_.facts.at("total_units") == 0) return "";
+        if (due.units == 0) return say("ticket.paid") + '\n';
         const bool is_at_door = seats_ > 0 && letter_.sale.value("pay_at_door", false);
         const std::string request = head_.say("ticket.onBill", {{"amount", amount(due)}});
         const PaymentFacts facts{.due_at_door = is_at_door ? amount(due) : ""};
@@ -111,7 +120,8 @@ class EventMailWriter {
     }
 
     Mail with_calendar(Mail mail) const {
-        std::string file = sale_calendar(letter_.sale, head_.public_url, letter_.unix_us);
+        std::string file =
+            sale_calendar(letter_.sale, head_.house, head_.public_url, letter_.unix_us);
         if (!file.empty()) mail.attachment = {calendar_type, std::move(file), calendar_file_name};
         return mail;
     }
@@ -128,6 +138,7 @@ class EventMailWriter {
 Mail event_mail(const Letterhead& head, const EventLetter& letter) {
     const EventMailWriter writer(head, letter);
     if (Notice::is_announcement(letter.kind)) return writer.announcement();
+    if (letter.kind == Notice::Kind::ticket) return writer.present_seats();
     const bool is_purchase =
         letter.kind == Notice::Kind::order_paid || letter.kind == Notice::Kind::purchase_placed;
     return is_purchase ? writer.purchase() : writer.refund();

@@ -8,7 +8,7 @@
 #include "services/contract/account.h"
 #include "services/contract/notice.h"
 
-// The mails about a guest's part in an event: her purchase with its ticket, a refund, and the
+// The mails about a guest's part in an event: her purchase, her ticket, a refund, and the
 // organiser's announcements. Pure.
 
 namespace gavel::accounts {

@@ -115,6 +115,7 @@ std::string sentence_about(const Letterhead& head, Kind kind, const MailedLot& l
         case Kind::tickets_refunded:
         case Kind::payment_undone:
         case Kind::refund_corrected:
+        case Kind::ticket:
         case Kind::ticket_announcement:
         case Kind::guest_announcement:
         case Kind::lost:
@@ -156,6 +157,7 @@ std::string subject_about(const Letterhead& head, Kind kind, const std::vector<M
         case Kind::tickets_refunded:
         case Kind::payment_undone:
         case Kind::refund_corrected:
+        case Kind::ticket:
         case Kind::ticket_announcement:
         case Kind::guest_announcement:
         case Kind::lost:

@@ -15,6 +15,7 @@
 #include "services/auction/book/billing/invoices/payments.h"
 #include "services/auction/book/billing/invoices/undoing.h"
 #include "services/auction/book/billing/issuing.h"
+#include "services/auction/book/billing/orders/confirmations.h"
 #include "services/auction/book/billing/orders/orders.h"
 #include "services/auction/book/billing/orders/unpaid_tickets.h"
 #include "services/auction/book/decisions/outcomes.h"
@@ -71,6 +72,19 @@ concept BilledWith = requires(Target... target, const T& action, const BillingCo
 template <class T>
 concept Billed = BilledWith<T> || BilledWith<T, Sale*> || BilledWith<T, Sale&>;
 
+template <class T>
+Outcome decide_and_notify(Sale& sale, const T& action, const BillingContext& context) {
+    if constexpr (requires { action.notifies; }) {
+        if (action.notifies) {
+            SeatsByBuyer before = seats_by_buyer(sale, context.accounts);
+            Outcome outcome = decide(sale, action, context);
+            confirm_changed_seats(sale, std::move(before), context);
+            return outcome;
+        }
+    }
+    return decide(sale, action, context);
+}
+
 template <Billed T>
 Outcome decide_in_billing(SaleTable& sales, const T& action, const BillingContext& context) {
     if constexpr (BilledWith<T>) {
@@ -83,7 +97,7 @@ Outcome decide_in_billing(SaleTable& sales, const T& action, const BillingContex
         const T meant =
             with_moved_line(action, sale->ledger, context.accounts, context.rules_version);
         const Debt debt = debt_of(*sale, PartyId::of(meant.party), context);
-        Outcome outcome = decide(*sale, meant, context);
+        Outcome outcome = decide_and_notify(*sale, meant, context);
         note_if_cleared(*sale, debt, context);
         outcome.sale_id = action.sale_id;
         return outcome;

@@ -165,6 +165,8 @@ class AuctionBook {
                                                const Command& command) const;
 
     const SaleTable& sales() const { return sales_; }
+    // The people at the door. The sale may be a copy from the archive.
+    HeadCount head_count(const Sale& with_ledger) const;
     const Billing& billing() const { return billing_; }
     const SettingsTable& settings() const { return settings_; }
     // Images that an operator has removed, with the entry of the log that did so.
@@ -315,6 +317,7 @@ class AuctionBook {
     // The guest lists follow a merge, before the accounts do, a corrected address and a deletion
     // (decisions/guests.cpp).
     void join_guests(const MergeAccounts& both);
+    void forget_head_counts(const Action& action);
     void forget_invitations(AccountNumber account);
     void remove_guest(AccountNumber deleted);
     // The first command of Command::rules_with_people has come.

@@ -155,6 +155,11 @@ class SaleWriter : public JSONObject {
         if (unix_us != 0) return time(name, unix_us);
         null(name);
     }
+    // Its absence tells the page that the cluster would refuse this field and others of its format.
+    void end_if_known(const char* name, std::int64_t unix_us) {
+        if (unix_us != 0 || view.rules_version >= Command::rules_with_event_ends)
+            time_or_null(name, unix_us);
+    }
     void units_or_null(const char* name, std::int64_t units) {
         if (units != 0) return append_units(begin(name), units, sale.details.currency);
         null(name);
@@ -245,19 +250,28 @@ void write_raised(SaleWriter& out, const char* name) {
     }
 }
 
-void write_sells_tickets(SaleWriter& out, const char* name) {
-    const auto can_be_ordered = [&sale = out.sale](const auto& entry) {
-        const ItemDetails& item = entry.second.details;
-        return item.admits && sale.offers(item) && (!item.stock || entry.second.units_left() > 0) &&
-               sale.has_room_for(item.seats_per_unit());
-    };
-    out.flag_if_set(name, std::ranges::any_of(out.sale.items, can_be_ordered));
+void write_ticket_offer(SaleWriter& out, const char*) {
+    const Sale& sale = out.sale;
+    bool is_selling = false;
+    std::int64_t until_us = 0;
+    for (const auto& [id, item] : sale.items) {
+        const ItemDetails& ticket = item.details;
+        if (!ticket.admits || !sale.offers(ticket) ||
+            sale.is_offer_over(ticket, out.view.unix_us) ||
+            (ticket.stock && item.units_left() <= 0) ||
+            !sale.has_room_for(ticket.seats_per_unit())) {
+            continue;
+        }
+        is_selling = true;
+        until_us = std::max(until_us, sale.end_of_offer_us(ticket));
+    }
+    out.flag_if_set("sells_tickets", is_selling);
+    if (until_us != 0) out.time("tickets_until", until_us);
 }
 
 void write_seats_left(SaleWriter& out, const char* name) {
-    const std::int64_t capacity = out.sale.details.capacity;
-    if (capacity == 0) return;
-    out.number(name, std::max<std::int64_t>(capacity - out.sale.seats_taken(), 0));
+    if (out.sale.details.capacity == 0) return;
+    out.number(name, std::max<std::int64_t>(out.sale.seats_left(), 0));
 }
 
 void write_has_description(SaleWriter& out, const char* name) {
@@ -339,7 +353,7 @@ constexpr std::array all_sale_fields{
     resettable<&SaleDetails::capacity, &EditSale::capacity, read_capacity,
                &SaleWriter::number_if_set>("capacity"),
     SaleField{"seats_left", write_seats_left},
-    SaleField{"sells_tickets", write_sells_tickets},
+    SaleField{"", write_ticket_offer},
     resettable<&SaleDetails::seat_question, &EditSale::seat_question, read_seat_question,
                &SaleWriter::question_if_set>("seat_question"),
     resettable<&SaleDetails::tickets_approve, &EditSale::tickets_approve, &Field::flag,
@@ -355,6 +369,8 @@ constexpr std::array all_sale_fields{
                &SaleWriter::text_or_null>("place"),
     resettable<&Announcement::starts_at_us, &EditSale::starts_at_us, &Field::time_us,
                &SaleWriter::time_or_null>("starts_at"),
+    resettable<&SaleDetails::ends_at_us, &EditSale::ends_at_us, &Field::time_us,
+               &SaleWriter::end_if_known>("ends_at"),
     resettable<&Announcement::goal_units, &EditSale::goal_units, read_positive_units,
                &SaleWriter::units_or_null>("goal"),
     SaleField{"has_description", write_has_description},

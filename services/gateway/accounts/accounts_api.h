@@ -41,6 +41,8 @@ class AccountsAPI {
     // The postal address, and the first e-mail address of a guest.
     Task<Response> set_address(JSONRequest request, CallerCheck check);
     Task<Response> give_email(JSONRequest request, CallerCheck check);
+    // The name and these two for several guests. Each entry is accepted or refused by itself.
+    Task<Response> change_contacts(JSONRequest request, CallerCheck check);
     Task<Response> delete_account(JSONRequest request, CallerCheck check);
 
     Task<Response> read_audit_log(JSONRequest request);
@@ -64,6 +66,7 @@ class AccountsAPI {
     // Stores the name, unless it is "", and answers with the account.
     Task<Response> change_name(JSONRequest request, CallerAccount caller, nlohmann::json account,
                                std::string name);
+    Task<Response> change_contact(JSONRequest request, AccountNumber number, nlohmann::json entry);
     // Sends the request's body to this path of the accounts service.
     Task<Response> send_body(const JSONRequest& request, std::string path) const;
 

@@ -193,7 +193,12 @@ Task<Response> RelayAPI::read_calendar(JSONRequest request) {
     Response answer =
         co_await pass_on(parts_.auctions, "auction service", forwarded(request, target, ""));
     if (answer.status != 200) co_return answer;
-    answer.body = sale_calendar(parse_json(answer.body).at("sale"), parts_.public_url, unix_us);
+    const Response profile =
+        co_await pass_on(parts_.auctions, "auction service", forwarded(request, "/house", ""));
+    if (profile.status != 200) co_return profile;
+    const std::string house = text_member(parse_json(profile.body), "name");
+    answer.body =
+        sale_calendar(parse_json(answer.body).at("sale"), house, parts_.public_url, unix_us);
     if (answer.body.empty()) throw HTTPError(404, "this sale has no starts_at");
     answer.headers.set("Content-Type", calendar_type);
     answer.headers.set("Content-Disposition",

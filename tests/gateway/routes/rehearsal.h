@@ -195,6 +195,9 @@ class Rehearsal {
         if (key.ends_with("/screen")) return with({{"show", "sponsors"}});
         if (key.ends_with("/reserve_warning")) return {path + "?price=5"};
         if (key.ends_with("/paddles")) return {path + "?accounts=1"};
+        if (key == "PATCH /api/accounts") {
+            return with({{"accounts", {{{"account", other.number}, {"name", "Priya"}}}}});
+        }
         if (key.ends_with("/guests")) return with({{"guests", {{{"account", other.number}}}}});
         if (key.ends_with("/guests/<account>")) {
             const AccountNumber listed = std::stoull(path.substr(path.rfind('/') + 1));

@@ -650,11 +650,12 @@ class Walk(SystemTest):
         buyer, companion = people(self.gavel, 2, limit=0)
         sale = {"sale_id": self.walk("POST", "/api/sales", 201, {
             "name": "Dinner", "currency": "EUR", "starts_at": 4_000_000_000, "capacity": 20,
+            "ends_at": 4_000_009_000,
             "seat_question": {"text": "Meal", "choices": ["Fish"]}, "guest_limit": 100,
             "tickets_approve": True, "pay_at_door": True}).json["sale"]["id"]}
         step("POST", "/items", 201,
              {"name": "Couple", "price": 55, "tax_percent": 10, "price_includes_tax": True,
-              "admits": True, "seats": 2})
+              "admits": True, "seats": 2, "on_sale_until": 4_000_000_000})
         step("POST", "/items", 201, {"name": "Roof"})
         step("POST", "/open", 200, {})
         tickets = {"lines": [{"item_id": "1", "quantity": 2}]}
@@ -671,8 +672,15 @@ class Walk(SystemTest):
         step("POST", "/invoices/{account}/lines", 200,
              {"kind": "discount", "line": 1, "quantity": 1, "seats": ["2-3", "2-4"]},
              account=buyer.number)
-        step("PATCH", "/guests", 200, {"guests": [{"account": buyer.number, "table": "3"},
-                                                  {"account": self.operator.number}]})
+        step("PATCH", "/guests", 200, {"guests": [
+            {"account": buyer.number, "table": "3"},
+            {"account": self.operator.number, "coming": True, "party_size": 2}]})
+        [twin] = people(self.gavel, 1)
+        self.walk("PATCH", "/api/accounts", 200, {"accounts": [
+            {"account": buyer.number, "name": "Sam"}, {"account": twin.number, "name": "Sami"},
+            {"account": self.operator.number, "name": "Olga"}]})
+        self.walk("POST", "/api/accounts/{account}/merge", 200, {"into": buyer.number},
+                  account=twin.number)
         for status in 200, 409:
             step("POST", "/arrivals", status, {"account": buyer.number})
         step("POST", "/announcements", 200, {"to": "guests", "subject": "Late", "text": "At 8."})

@@ -88,6 +88,7 @@ class EventMails(ItemsTest, MachinesTest):
         html, picture = part_of(mail, "text/html").get_content(), part_of(mail, "image/png")
         self.assertNotIn("<b>", html)
         self.assertNotIn("#/in/", text + html)
+        self.assertEqual(picture.get_filename(), "code.png")
         self.assertIn(f'src="cid:{picture["Content-ID"][1:-1]}"', html)
 
         [site] = re.findall(rf"(\S+)/#{self.path}/ticket", text)
@@ -100,6 +101,37 @@ class EventMails(ItemsTest, MachinesTest):
         event = event_in(attached.get_content())
         self.assertEqual((event["SUMMARY"], event["LOCATION"], event["DTSTART"].dt.timestamp()),
                          (sale["name"], sale["place"], START))
+        self.assertEqual(event["ORGANIZER"].params["CN"], "Friends")
+        self.assertRegex(event["ORGANIZER"], r"^mailto:noreply@[\w.]+$")
+
+    def test_mails_follow_the_seats_only_where_the_request_asks_for_that(self) -> None:
+        def last_text() -> str:
+            return " ".join(text_of(self.server.mail_to(ANN, len(self.subjects(ANN)))).split())
+
+        self.gavel = self.machine()
+        self.begin(name="Gala", ends_at=START + 3600, pay_at_door=True)
+        ann, orders = self.entered(ANN), self.path + "/items/1/orders"
+        for _ in range(3):
+            self.ask("POST", orders, {"bidder": ann.name, "notify": False}, 201)
+        self.ask("DELETE", orders + "/3")
+        self.pay(invoice_path(self.gala, ann), 110)
+        self.assertEqual(self.subjects(ANN), [])
+
+        send = {"guests": [{"account": ann.number, "send_ticket": True}]}
+        self.ask("PATCH", self.path + "/guests", send)
+        self.assertRegex(last_text(), r"Couple Couple Total: \S110.00 This is paid. .* Seats: 4")
+        [attached] = self.server.mail_to(ANN, 1).iter_attachments()
+        self.assertEqual(event_in(attached.get_content())["DTEND"].dt.timestamp(), START + 3600)
+        for _ in range(2):
+            self.ask("DELETE", orders + "/2", {"notify": True}, 200,
+                     {**OPERATOR, "Idempotency-Key": "void"})
+        self.assertIn("Seats: 2", last_text())
+        self.ask("DELETE", orders + "/1", {"notify": True})
+        self.assertIn("You no longer have a seat.", last_text())
+        self.gavel.restart()
+        self.assertEqual(self.subjects(ANN),
+                         ["Your ticket for Gala"] * 2 + ["Your ticket for Gala is cancelled"])
+        self.ask("PATCH", self.path + "/guests", send, 409)
 
     def test_a_changed_time_replaces_the_calendar_entry_and_needs_no_mail_server(self) -> None:
         self.gavel = self.unstarted_platform().start()

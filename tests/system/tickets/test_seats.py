@@ -85,6 +85,79 @@ class Seats(GalaTest):
         self.assertEqual((self.column("name"), self.found("quill")), ([None] * 4, []))
         wait_for(lambda: not files_with("Quillfeather", self.gavel.folder), 10, "it is erased")
 
+    def test_after_a_merge_each_seat_keeps_its_person_and_the_door_finds_both(self) -> None:
+        self.ask("PATCH", "/accounts", {"accounts": [
+            {"account": 2, "name": "Bob Hale"}, {"account": 3, "name": "Cy Lund"}]})
+        self.change({"id": "1-2", "account": 3})
+        for merged, into in (3, 1), (1, 2):
+            self.ask("POST", f"/accounts/{merged}/merge", {"into": into})
+            self.assertEqual(self.column("name"), ["Ann Reed", "Cy Lund", None, "Bob Hale"])
+            self.assertEqual([self.found("reed"), self.found("lund")], [[into], [into]])
+        self.assertEqual(self.door()["parties"][0]["other_names"], ["Ann Reed", "Cy Lund"])
+
+    def test_a_companions_name_and_answer_are_erased_with_her_own_account(self) -> None:
+        self.change({"id": "1-2", "name": "Quillfeather", "answer": "Quillfeather", "account": 3},
+                    {"id": "1-3", "name": "Tom"})
+        self.ask("DELETE", "/accounts/3", status=204)
+        self.assertEqual(self.column("name", self.ann), ["Ann Reed", None, "Tom"])
+        wait_for(lambda: not files_with("Quillfeather", self.gavel.folder), 10, "it is erased")
+        self.change({"id": "1-2", "name": "Ida"}, by=self.ann)
+        self.ask("DELETE", "/accounts/3", status=204)
+        self.assertEqual(self.column("name", self.ann), ["Ann Reed", "Ida", "Tom"])
+
+    def test_the_door_and_the_list_find_a_name_as_people_type_it(self) -> None:
+        self.ask("PATCH", "/accounts/2", {"name": "Søren Bjørk"})
+        self.change({"id": "1-2", "name": "Jörg Müller"})
+        self.assertEqual([self.found(text) for text in ("soren", "bjork", "mueller", "muller")],
+                         [[2], [2], [1], [1]])
+        guests = self.ask("GET", f"/sales/{self.gala}/guests?q=bjoerk")["guests"]
+        self.assertEqual([guest["account"] for guest in guests], [2])
+
+    def test_invited_guests_take_no_room_until_they_are_marked_as_coming(self) -> None:
+        def counts() -> list[int]:
+            door, sale = self.door()["counts"], self.ask("GET", f"/sales/{self.gala}")["sale"]
+            self.assert_has(self.ask("GET", f"/sales/{self.gala}/guests")["counts"], **door)
+            return [door["coming"], door["expected"], sale["seats_left"]]
+
+        self.ask("PATCH", f"/sales/{self.gala}", {"capacity": 10})
+        self.enter(*({"account": one.number} for one in people(self.gavel, 30)))
+        self.assertEqual(counts(), [4, 34, 6])
+        self.enter({"account": 3, "party_size": 101}, status=400)
+        self.enter({"account": 3, "coming": True, "party_size": 4})
+        self.gavel.restart()
+        self.assertEqual(counts(), [8, 35, 2])
+
+    def test_after_the_event_only_the_desk_sells_tickets(self) -> None:
+        def offer() -> list:
+            sale = self.ask("GET", path)["sale"]
+            return [sale.get("sells_tickets"), sale.get("tickets_until")]
+
+        path, orders = f"/sales/{self.gala}", f"/sales/{self.gala}/items/1/orders"
+        self.ask("PATCH", path, {"starts_at": 2000, "ends_at": 1000}, 400)
+        self.ask("PATCH", path + "/items/1", {"on_sale_until": 4_000_000_000})
+        self.assertEqual(offer(), [True, 4_000_000_000])
+        self.ask("PATCH", path, {"starts_at": 1000, "ends_at": 2000})
+        self.assertEqual(offer(), [None, None])
+        headers = {**self.cy.headers, "Accept": "application/problem+json"}
+        self.assertEqual(self.ask("POST", orders, {}, 409, headers)["code"], "offer_over")
+        self.ask("POST", orders, {"bidder": self.cy.name}, 201, self.clerk.headers)
+
+    def test_contacts_are_stored_together_and_each_is_refused_by_itself(self) -> None:
+        def change(*accounts: dict, status: int = 200, by: Person = self.clerk) -> dict:
+            return self.ask("PATCH", "/accounts", {"accounts": accounts}, status, by.headers)
+
+        bob = {"account": 2, "name": "Bob", "email": "bob@example.org", "address": "1 Quay"}
+        change(bob, status=403, by=self.bob)
+        change(bob, bob, status=400)
+        change(*({"account": number} for number in range(1, 52)), status=400)
+        for _ in range(2):
+            refused = change(bob, {"account": self.clerk.number, "name": "X"}, {"account": 99},
+                             {"account": 3, "name": "#1"})["refused"]
+            self.assertEqual([one["status"] for one in refused], [403, 404, 400])
+        for taken in {"account": 3, "email": "BOB@example.org"}, {**bob, "email": "b@example.org"}:
+            self.assertEqual(change(taken)["refused"][0]["status"], 409)
+        self.assert_has(self.ask("GET", f"/sales/{self.gala}/guests?q=bob")["guests"][0], **bob)
+
     def test_three_doors_admit_each_party_once_with_a_paddle_of_its_own(self) -> None:
         self.enter({"account": 3, "paddle": "100"})
         table = self.item(price=80, admits=True, seats=8)
@@ -100,7 +173,8 @@ class Seats(GalaTest):
             statuses = sorted(doors.map(check_in, [one for one in buyers for _ in range(2)]))
         self.assertEqual(statuses, [200] * 12 + [409] * 12)
         door = self.door()
-        self.assertEqual(door["counts"], {"expected": 101, "arrived": 96})
+        self.assertEqual(door["counts"],
+                         {"expected": 101, "arrived": 96, "coming": 100, "here": 96})
         self.assertEqual(sorted(int(party["paddle"]) for party in door["parties"][3:]),
                          list(range(101, 113)))
 
@@ -111,7 +185,7 @@ class Seats(GalaTest):
         self.change({"id": "1-2", "account": 3})
         arrived = self.arrive(account=3, again=True)
         self.assert_has(arrived["party"]["seats"][1], name="Cy Hale", paddle="102")
-        self.assertEqual(arrived["counts"], {"expected": 4, "arrived": 3})
+        self.assertEqual(arrived["counts"], {"expected": 4, "arrived": 3, "coming": 4, "here": 3})
         self.assertEqual([self.found(text) for text in ("hale", "102", "")], [[1], [1], [1, 2]])
         self.assertEqual(self.arrive(account=1, undo=True)["counts"]["arrived"], 1)
 

@@ -25,6 +25,13 @@ std::string read_table(const json& value) {
     return Field{line, "table"}.text(limits::max_table_bytes);
 }
 
+std::int64_t read_companions(const Field& party_size) {
+    const std::int64_t people = party_size.whole_number();
+    if (people >= 1 && people <= limits::max_party_size) return people - 1;
+    throw party_size.refusal("party_size must be from 1 to " +
+                             std::to_string(limits::max_party_size));
+}
+
 GuestChange read_guest_change(const json& entry) {
     if (!entry.is_object()) throw bad_request("it must be an object");
     const Fields fields(entry);
@@ -38,6 +45,9 @@ GuestChange read_guest_change(const json& entry) {
     if (const auto checked_in = fields.find("checked_in"))
         change.is_checked_in = checked_in->flag();
     if (const auto invite = fields.find("invite")) change.invites = invite->flag();
+    if (const auto ticket = fields.find("send_ticket")) change.sends_ticket = ticket->flag();
+    if (const auto coming = fields.find("coming")) change.is_coming = coming->flag();
+    fields.take("party_size", change.companions, read_companions);
     return change;
 }
 
@@ -99,6 +109,8 @@ void append_guest(std::string& out, const Sale& sale, const AccountTable& accoun
     row.flag("checked_in", guest != nullptr && guest->is_checked_in);
     row.flag("invited", guest != nullptr && guest->is_invited);
     row.flag("listed", guest != nullptr);
+    if (guest != nullptr && guest->is_coming) row.flag("coming", true);
+    if (guest != nullptr && guest->companions != 0) row.number("party_size", guest->party_size());
     row.flag("has_bid", has_bid);
     if (tickets != 0) row.number("tickets", tickets);
     if (const SeatList& seats = seating.bought_by({number}); !seats.empty()) {

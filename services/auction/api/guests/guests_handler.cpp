@@ -17,6 +17,7 @@
 #include "services/auction/api/object_response.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/seats/seat_view.h"
+#include "services/auction/book/guests/arrivals.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/guests/tickets.h"
 #include "services/contract/input.h"
@@ -204,7 +205,11 @@ class GuestsHandler : public JSONRequestHandler {
         nlohmann::json counts{
             {"guests", guests}, {"checked_in", checked_in}, {"with_bids", page.bidders.size()}};
         const Seating seating(with_parties, sale.guests, accounts());
-        if (!seating.all().empty()) counts.update(head_count_json(seating));
+        counts.update(head_count_json(seating.head_count()));
+        if (seating.all().empty()) {
+            counts.erase("expected");
+            counts.erase("arrived");
+        }
         const std::string next = page.has_more ? std::to_string(page.found.back()) : "null";
         Response response = object_response(200, [&](JSONObject& out) {
             {
@@ -289,7 +294,8 @@ class GuestsHandler : public JSONRequestHandler {
     }
 
     std::string changed_entries(const ChangeGuests& made, const Sale& sale) {
-        const Seating seating(sale, book().sales().find(sale.id)->guests, accounts());
+        const Seating seating(sale, book().sales().find(sale.id)->guests, accounts(),
+                              scope_of(made.changes));
         const std::set<AccountNumber> bidders = bidders_.all(book(), sale);
         return written_object([&](JSONObject& out) {
             JSONList list = out.list("guests");

@@ -1,26 +1,23 @@
 #include "services/auction/api/guests/people_search.h"
 
 #include <algorithm>
-#include <sstream>
 
 #include "common/http/invalid_field.h"
 #include "services/auction/api/seats/seat_texts.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"
+#include "services/contract/person.h"
 
 namespace gavel::auction {
 namespace {
 
-// Normalizes a name for searching and removes its apostrophes, so that "ohart" and "O'Hart" both
-// find "O’Hart".
-std::string searchable_name(const std::string& name) {
-    std::string text = searchable_text(name);
-    for (const std::string_view mark : {"'", "`", "’", "‘", "´", "ʼ"}) {
-        for (auto at = text.find(mark); at != std::string::npos; at = text.find(mark, at)) {
-            text.erase(at, mark.size());
-        }
-    }
+// The person's names and addresses, also those that merged accounts have brought along.
+std::string names_and_addresses(const nlohmann::json& person) {
+    std::string text = text_member(person, "name") + ' ' + text_member(person, "email");
+    for (const auto& entry : other_names_of(person)) text += ' ' + entry.second;
+    const nlohmann::json addresses = person.value("other_emails", nlohmann::json::object());
+    for (const auto& entry : addresses.items()) text += ' ' + email_of(person, entry.key());
     return text;
 }
 
@@ -29,24 +26,17 @@ std::string searchable_name(const std::string& name) {
 GuestQuery::GuestQuery(const std::string& typed)
     : account_(account_named(typed)), paddle_(paddle_key(typed)) {
     if (account_ != 0 || typed.find_first_not_of("0123456789") == std::string::npos) return;
-    std::string text = searchable_name(typed);
-    std::replace(text.begin(), text.end(), ',', ' ');
-    std::istringstream words(text);
-    for (std::string word; words >> word;) words_.push_back(word);
+    std::string text = typed;
+    std::ranges::replace(text, ',', ' ');
+    if (search_index(text).find_first_not_of(' ') != std::string::npos) words_.emplace(text);
 }
 
 bool GuestQuery::begins_paddle(std::string_view paddle) const {
     return !paddle.empty() && paddle_key(paddle).starts_with(paddle_);
 }
 
-bool GuestQuery::is_in(std::string_view text) const {
-    return std::all_of(words_.begin(), words_.end(), [text](const std::string& word) {
-        return text.find(word) != std::string_view::npos;
-    });
-}
-
 bool GuestQuery::is_in_name(const std::string& name) const {
-    return asks_for_person() ? is_in(searchable_name(name)) : begins_paddle(name);
+    return asks_for_person() ? is_in(search_index(name)) : begins_paddle(name);
 }
 
 std::optional<GuestQuery> read_guest_query(const JSONRequest& request) {
@@ -90,10 +80,9 @@ const PeopleSearch::Text& PeopleSearch::text_of(AccountNumber number, const Acco
     Text& text = texts_[number];
     if (text.record == account.record) return text;
     const nlohmann::json person = people_.of(number);
-    text = {account.record,
-            searchable_name(text_member(person, "name") + ' ' + text_member(person, "email"))};
+    text = {account.record, search_index(names_and_addresses(person))};
     for (const auto& [sale, name] : names_on_seats(person)) {
-        text.companions.emplace_back(sale, searchable_name(name));
+        text.companions.emplace_back(sale, search_index(name));
     }
     ++reads;
     return text;

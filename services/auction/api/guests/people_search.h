@@ -11,6 +11,7 @@
 #include "common/http/json_request.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/tables/account_table.h"
+#include "services/contract/search.h"
 
 namespace gavel::auction {
 
@@ -22,18 +23,18 @@ class GuestQuery {
     // The account of "#42"; 0 for any other text.
     AccountNumber account() const { return account_; }
     // False for a query of digits alone: it is compared with paddles, not with names or addresses.
-    bool asks_for_person() const { return !words_.empty(); }
+    bool asks_for_person() const { return words_.has_value(); }
     const std::string& paddle() const { return paddle_; }
     bool begins_paddle(std::string_view paddle) const;
-    // Each word is a part of the text, which comes from PeopleSearch.
-    bool is_in(std::string_view text) const;
+    // The text is a search_index().
+    bool is_in(std::string_view text) const { return words_ && words_->are_in(text); }
     // The same for the name of a buyer without an account.
     bool is_in_name(const std::string& name) const;
 
   private:
     AccountNumber account_;
     std::string paddle_;  // paddle_key()
-    std::vector<std::string> words_;
+    std::optional<SearchWords> words_;
 };
 
 // Reads `?q=`; nothing if it is missing or blank. Throws HTTPError 400.

@@ -7,6 +7,7 @@
 #include <type_traits>
 #include <vector>
 
+#include "common/base/json.h"
 #include "common/base/text.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/guests/in_sale.h"
@@ -199,6 +200,8 @@ constexpr std::array all_item_fields{
               &Field::flag, &ItemWriter::flag>("available_after_close"),
     ItemField{"seats", write_item_seats,
               take_or_clear<&SetItem::seats, read_unit_count<1, limits::max_seats_of_unit>>},
+    clearable<&ItemDetails::on_sale_until_us, &SetItem::on_sale_until_us, &Field::time_us,
+              &ItemWriter::time>("on_sale_until"),
 };
 
 // Anybody with an account can make a prepaid gift, under a name of her choice. The name of such a
@@ -214,6 +217,12 @@ bool may_name_giver(const Sale& sale, OrderId id, const std::string& giver,
 }
 
 }  // namespace
+
+bool asks_to_notify(const JSONRequest& request) {
+    const nlohmann::json body = try_parse_json(request.body());
+    const auto field = body.is_object() ? Fields(body).find("notify") : std::nullopt;
+    return field && field->flag();
+}
 
 SetItem read_item_fields(const nlohmann::json& object) {
     const Fields fields(object);
@@ -233,6 +242,7 @@ PlaceOrder read_order(const nlohmann::json& object) {
     if (const auto field = fields.find("show_name")) order.shows_name = field->flag();
     if (const auto field = fields.find("over_capacity")) order.exceeds_capacity = field->flag();
     if (const auto field = fields.find("once")) order.is_once = field->flag();
+    if (const auto field = fields.find("notify")) order.is_quiet = !field->flag();
     if (const auto field = fields.find("paddle")) {
         if (!order.party.empty()) throw field->refusal("give bidder or paddle, not both");
         order.paddle = read_one_line(*field, limits::max_lot_number_bytes);

@@ -3,6 +3,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
+#include "common/http/json_request.h"
 #include "services/auction/book/actions/item_actions.h"
 #include "services/auction/book/sale/sale.h"
 #include "services/auction/book/tables/account_table.h"
@@ -10,6 +11,10 @@
 // Items and orders in requests and responses. The functions `read_…` throw HTTPError
 // 400, and leave the sale and the item to the caller.
 namespace gavel::auction {
+
+// `notify` of a request that can change a buyer's seats. Earlier releases have ignored the body of
+// a DELETE, so it need not be JSON. Throws HTTPError 400.
+bool asks_to_notify(const JSONRequest& request);
 
 // Null clears a field.
 SetItem read_item_fields(const nlohmann::json& object);

@@ -5,8 +5,10 @@
 
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/mails/handlers.h"
+#include "services/auction/book/sums/allocation.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/purchases.h"
+#include "services/auction/book/sums/reductions.h"
 #include "services/auction/house/auction_house.h"
 #include "services/contract/input.h"
 
@@ -28,31 +30,58 @@ std::int64_t seats_on_lines(const Sale& sale, const std::vector<InvoiceLine>& li
     return seats;
 }
 
+// The facts about the standing orders that `is_meant` selects. A mail with a ticket states all
+// seats of the buyer, since her QR code admits all of them.
+json order_facts(const Sale& sale, const MailedBills& bills, const auto& is_meant) {
+    std::vector<InvoiceLine> lines;
+    std::vector<std::string> texts;
+    std::int64_t all_seats = 0;
+    Units balance = 0;
+    Units open = 0;
+    const auto counts = [&](OrderId id) {
+        return id != 0 && is_meant(id) && sale.ledger.order(id).standing_quantity() != 0;
+    };
+    for (const Party* const bill : bills) {
+        all_seats += seats_on_lines(sale, bill->free_lines);
+        balance += balance_of(sale, *bill);
+        for (const Allocation::Line& line : allocation_of(sale, *bill).lines) {
+            if (counts(line.order) && !line.is_paid()) open += line.open;
+        }
+        const Charges position = position_of(sale, *bill);
+        for (const InvoiceLine& line : position.lines) {
+            const InvoiceLine* const reduced = find_reduced(bill->free_lines, line.reduces);
+            if (!counts((reduced != nullptr ? *reduced : line).order)) continue;
+            lines.push_back(line);
+            if (reduced != nullptr) continue;
+            const Order& order = sale.ledger.order(line.order);
+            texts.push_back(order.returned == 0 ? line.text
+                                                : times_text(order.standing_quantity()) +
+                                                      sale.items.at(order.item).details.name);
+        }
+    }
+    const Units total = with_tax(lines, sale.details.currency.smallest_units()).total();
+    const auto is_gift = [](const InvoiceLine& line) { return line.kind == LineKind::gift; };
+    return {{"lines", texts},
+            {"seats", seats_on_lines(sale, lines) == 0 ? 0 : all_seats},
+            {"total_units", static_cast<std::int64_t>(total)},
+            {"due_units",
+             static_cast<std::int64_t>(std::max<Units>(std::min({balance, open, total}), 0))},
+            {"is_gift", std::ranges::all_of(lines, is_gift)}};
+}
+
 // Null if all of the purchase has been voided or returned.
 json purchase_facts(const Sale& sale, const MailedBills& bills, std::uint64_t order) {
     if (order == 0 || order > sale.ledger.orders.size()) return nullptr;
     const OrderId purchase = purchase_of(sale.ledger, static_cast<OrderId>(order));
-    std::vector<InvoiceLine> lines;
-    std::vector<std::string> texts;
-    Units balance = 0;
-    for (const Party* const bill : bills) {
-        balance += balance_of(sale, *bill);
-        const Charges position = position_of(sale, *bill);
-        for (const InvoiceLine& line : position.lines) {
-            if (purchase_of(sale.ledger, line.order) != purchase) continue;
-            if (sale.ledger.order(line.order).standing_quantity() == 0) continue;
-            lines.push_back(line);
-            texts.push_back(line.text);
-        }
-    }
-    if (lines.empty()) return nullptr;
-    const Units total = with_tax(lines, sale.details.currency.smallest_units()).total();
-    const auto is_gift = [](const InvoiceLine& line) { return line.kind == LineKind::gift; };
-    return {{"lines", texts},
-            {"seats", seats_on_lines(sale, lines)},
-            {"total_units", static_cast<std::int64_t>(total)},
-            {"due_units", static_cast<std::int64_t>(std::clamp<Units>(balance, 0, total))},
-            {"is_gift", std::ranges::all_of(lines, is_gift)}};
+    const json facts = order_facts(
+        sale, bills, [&](OrderId id) { return purchase_of(sale.ledger, id) == purchase; });
+    return facts.at("lines").empty() ? json() : facts;
+}
+
+json ticket_facts(const Sale& sale, const MailedBills& bills) {
+    return order_facts(sale, bills, [&sale](OrderId id) {
+        return sale.items.at(sale.ledger.order(id).item).details.admits;
+    });
 }
 
 // Null if the desk has undone the refund before it was mailed. A notice from before format 35 has
@@ -98,6 +127,7 @@ json facts_for_mail(const AuctionBook& book, const Sale& sale, const Notice& not
     for (const AccountNumber number : book.accounts().numbers_of(account_named(notice.recipient))) {
         bills.push_back(&sale.ledger.party({number}));
     }
+    if (notice.kind == Notice::Kind::ticket) return ticket_facts(sale, bills);
     const bool is_about_refund = notice.kind == Notice::Kind::tickets_refunded ||
                                  notice.kind == Notice::Kind::refund_corrected;
     return is_about_refund ? refund_facts(sale, bills, notice)

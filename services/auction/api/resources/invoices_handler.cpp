@@ -16,6 +16,7 @@
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/invoices/gift_json.h"
 #include "services/auction/api/invoices/invoice_json.h"
+#include "services/auction/api/invoices/item_json.h"
 #include "services/auction/api/invoices/parcel_addresses.h"
 #include "services/auction/api/invoices/party_key.h"
 #include "services/auction/api/invoices/payment_codes.h"
@@ -559,6 +560,7 @@ class InvoicesHandler : public JSONRequestHandler {
         if (!add.is_in_full) add.amount = fields.at("amount").money();
         if (tax) add.tax = read_percent(*tax);
         add.text = read_invoice_text(fields, "text");
+        add.notifies = asks_to_notify(request);
         add.has_no_rate = kind == LineKind::discount && !tax && !names_line &&
                           house_.rules_version() >= Command::rules_with_gift_receipts;
         const Sale& sale = sale_in(request);
@@ -573,7 +575,9 @@ class InvoicesHandler : public JSONRequestHandler {
     void remove_line(const JSONRequest& request, const Responder& respond) {
         const std::string party = party_in(request);
         const std::uint64_t line = parse_id(request.path_parameter("line_id")).value_or(0);
-        submit(request, Which, RemoveInvoiceLine{sale_in(request).id, party, line, Which.side},
+        submit(request, Which,
+               RemoveInvoiceLine{sale_in(request).id, party, line, Which.side,
+                                 asks_to_notify(request)},
                respond);
     }
 

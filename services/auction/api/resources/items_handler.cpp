@@ -213,6 +213,10 @@ class ItemsHandler : public JSONRequestHandler {
         if (!pays_now && fields.find("return_to")) {
             throw invalid_field("return_to", "return_to needs pay_now: true");
         }
+        if (pays_now && wanted.is_quiet) {
+            throw invalid_field("notify",
+                                "a payment by card is always confirmed: leave out notify");
+        }
         wanted.keep_card = read_keep_card(fields, caller_of(request), pays_now);
         if (pays_now && !is_free(wanted)) return hold(request, std::move(wanted), show);
         wanted.keep_card.reset();  // without a payment there is no card
@@ -283,10 +287,10 @@ class ItemsHandler : public JSONRequestHandler {
         const auto show = [this, item](JSONMembers& members, const Sale& sale, const Outcome&) {
             append_item(members.begin("item"), sale, item, &book().accounts());
         };
-        return submit(
-            request,
-            VoidOrder{sale_named(request), "", item, id_named(request, "order_id"), OnlyIfHeld},
-            200, show);
+        return submit(request,
+                      VoidOrder{sale_named(request), "", item, id_named(request, "order_id"),
+                                OnlyIfHeld, !OnlyIfHeld && asks_to_notify(request)},
+                      200, show);
     }
 
     Task<Response> release_tickets(const JSONRequest& request) {
@@ -294,6 +298,7 @@ class ItemsHandler : public JSONRequestHandler {
         require(AccessMode::accounts, Right::desk, caller, Relation::nobody);
         ReleaseTickets release = read_ticket_release(request.object());
         release.sale_id = sale_named(request);
+        release.notifies = asks_to_notify(request);
         const auto preview = Fields(request.object()).find("preview");
         if (preview && preview->flag()) return preview_release(release, caller.name());
         const auto show = [](JSONMembers& members, const Sale&, const Outcome& outcome) {

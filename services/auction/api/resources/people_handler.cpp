@@ -7,6 +7,7 @@
 #include "common/http/piece_stream.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/api/seats/companion_erasure.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/json/house_profile.h"
@@ -264,6 +265,7 @@ class PeopleHandler : public JSONRequestHandler {
             const People::Change erasure{.account = number, .patch = {}, .is_erasure = true};
             co_await people_.change(erasure);
         }
+        co_await erase_seats_of_companion(&house_, &people_, number);
         const bool is_erased = co_await attachments_.disk().when_erased();
         if (is_erased) co_return no_content();
         co_return JSONResponse::unavailable(

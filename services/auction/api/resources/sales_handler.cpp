@@ -55,6 +55,15 @@ class SalesHandler : public JSONRequestHandler {
   private:
     const AuctionBook& book() const { return submitter_.house().live().book(); }
     const SaleTable& sales() const { return book().sales(); }
+    SaleView view_of(SaleExtent extent, bool is_for_staff) const {
+        AuctionHouse& house = submitter_.house();
+        return {book(),
+                extent,
+                is_for_staff,
+                courier_.takes_saved_cards(),
+                book().public_clock().at(house.clock().now_us()),
+                house.rules_version()};
+    }
 
     void create_sale(const JSONRequest& request, const Responder& respond) {
         CreateSale create = read_new_sale(request.object());
@@ -75,8 +84,7 @@ class SalesHandler : public JSONRequestHandler {
     }
 
     Response list_sales(const JSONRequest& request) {
-        const SaleView view{book(), SaleExtent::in_list, is_by_staff(request),
-                            courier_.takes_saved_cards()};
+        const SaleView view = view_of(SaleExtent::in_list, is_by_staff(request));
         ListPage page(request);
         std::vector<const Sale*> all;
         for (const auto& [id, sale] : sales().all()) all.push_back(&sale);
@@ -167,8 +175,8 @@ class SalesHandler : public JSONRequestHandler {
                          SaleExtent extent = SaleExtent::whole) const {
         const Sale* const sale = sales().find(id);
         if (sale == nullptr) return JSONResponse::error(404, no_sale_message);
-        const SaleView view{book(), extent, is_for_staff, courier_.takes_saved_cards(),
-                            submitter_.house().ledgers().in_memory().find(id)};
+        SaleView view = view_of(extent, is_for_staff);
+        view.with_ledger = submitter_.house().ledgers().in_memory().find(id);
         return object_response(
             status, [&](JSONObject& out) { append_sale(out.begin("sale"), *sale, view); });
     }

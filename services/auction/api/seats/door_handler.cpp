@@ -60,9 +60,11 @@ class DoorHandler : public SeatRoutes {
         require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
         const Search wanted{sale_in(request), account_in(request, "party"),
                             read_guest_query(request), ListPage(request)};
+        Seating::Scope scope;
+        if (wanted.party) scope = SeatScope{{*wanted.party}};
         while (true) {
             const LedgerRead read = co_await read_seats(wanted.sale_id);
-            if (auto page = try_search(view_of(read), wanted)) co_return std::move(*page);
+            if (auto page = try_search(view_of(read, scope), wanted)) co_return std::move(*page);
             co_await next_turn(house_.scheduler());
         }
     }
@@ -120,7 +122,7 @@ class DoorHandler : public SeatRoutes {
                 JSONList parties = out.list("parties");
                 for (const PartyId& party : selected) view.append_party(parties.next(), party);
             }
-            out.begin("counts") += json_text(head_count_json(view.seating()));
+            out.begin("counts") += json_text(head_count_json(view.head_count()));
         }));
     }
 
@@ -130,9 +132,9 @@ class DoorHandler : public SeatRoutes {
         const auto body = [arrival](JSONMembers& out, const SeatView& view) {
             const PartyId guest = arriving_party(view.seating(), view.accounts(), arrival);
             view.append_party(out.begin("party"), view.party_of(guest));
-            out.begin("counts") += json_text(head_count_json(view.seating()));
+            out.begin("counts") += json_text(head_count_json(view.head_count()));
         };
-        return submit(request.caller(), request, arrival.sale_id, arrival, body);
+        return submit(request.caller(), request, arrival.sale_id, arrival, scope_of(arrival), body);
     }
 
     PeopleSearch texts_;

@@ -34,18 +34,18 @@ Task<LedgerRead> SeatRoutes::read_seats(SaleId id) {
     co_return co_await read_sale(house_, id);
 }
 
-SeatView SeatRoutes::view_of(const LedgerRead& read) const {
-    return {house_.live().book(), read.sale(), people_};
+SeatView SeatRoutes::view_of(const LedgerRead& read, const Seating::Scope& scope) const {
+    return {house_.live().book(), read.sale(), people_, scope};
 }
 
 Task<Response> SeatRoutes::submit(Caller sender, JSONRequest request, SaleId id, Action action,
-                                  SeatsBody body) {
+                                  SeatScope scope, SeatsBody body) {
     Response response =
         co_await submitter_.submit(sender, &request, std::move(action), render_accepted(200));
     if (response.status != 200) co_return response;
     try {
         const LedgerRead read = co_await read_seats(id);
-        response.body = written_object([&](JSONObject& out) { body(out, view_of(read)); });
+        response.body = written_object([&](JSONObject& out) { body(out, view_of(read, scope)); });
     } catch (const HTTPError& error) {
         if (error.status() != 503) throw;
         // The change is made, and a 503 would say that it is not.

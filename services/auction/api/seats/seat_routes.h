@@ -25,10 +25,10 @@ class SeatRoutes : public JSONRequestHandler {
 
     // Ends once this node knows all people and has read the sale's ledger. Both throw HTTPError.
     Task<LedgerRead> read_seats(SaleId id);
-    SeatView view_of(const LedgerRead& read) const;
-    // If the action is accepted, `body` writes the response's members from the seats after it.
+    SeatView view_of(const LedgerRead& read, const Seating::Scope& scope = {}) const;
+    // If the action is accepted, `body` writes the response's members from the seats of the scope.
     Task<Response> submit(Caller sender, JSONRequest request, SaleId id, Action action,
-                          SeatsBody body);
+                          SeatScope scope, SeatsBody body);
 
     AuctionHouse& house_;
     Submitter& submitter_;

@@ -71,4 +71,11 @@ nlohmann::json with_seat_texts(nlohmann::json person, SaleId sale,
     return person;
 }
 
+nlohmann::json without_seat_texts(nlohmann::json person, SaleId sale, SeatId id) {
+    const std::string key = std::to_string(sale);
+    if (person.contains("seats") && person["seats"].contains(key))
+        person["seats"][key].erase(id.text());
+    return person;
+}
+
 }  // namespace gavel::auction

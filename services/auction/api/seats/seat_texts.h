@@ -25,4 +25,7 @@ std::vector<std::pair<SaleId, std::string>> names_on_seats(const nlohmann::json&
 nlohmann::json with_seat_texts(nlohmann::json person, SaleId sale,
                                const std::vector<SeatTexts>& changes, const SaleTable& sales);
 
+// Returns the person without the name and the answer of this seat.
+nlohmann::json without_seat_texts(nlohmann::json person, SaleId sale, SeatId id);
+
 }  // namespace gavel::auction

@@ -5,6 +5,7 @@
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/api/seats/seat_texts.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/contract/person.h"
 
 namespace gavel::auction {
 namespace {
@@ -15,12 +16,15 @@ std::string account_number_json(AccountNumber number) {
 
 }  // namespace
 
-SeatView::SeatView(const AuctionBook& book, const Sale& with_ledger, const People& people)
-    : sale_(*book.sales().find(with_ledger.id)),
+SeatView::SeatView(const AuctionBook& book, const Sale& with_ledger, const People& people,
+                   const Seating::Scope& scope)
+    : book_(book),
+      with_ledger_(with_ledger),
+      sale_(*book.sales().find(with_ledger.id)),
       ledger_(with_ledger.ledger),
       accounts_(book.accounts()),
       people_(people),
-      seating_(with_ledger, sale_.guests, accounts_) {}
+      seating_(with_ledger, sale_.guests, accounts_, scope) {}
 
 PartyId SeatView::party_of(const PartyId& guest) const {
     const Seat* const given = seating_.seat_of_companion(guest.account);
@@ -42,10 +46,18 @@ std::string SeatView::name_of(const PartyId& party) const {
     return text_member(person(party.account), "name");
 }
 
+std::string SeatView::name_on(const Seat& seat) const {
+    const std::map<AccountNumber, std::string> merged = other_names_of(person(seat.guest()));
+    if (merged.contains(seat.taken_as)) return merged.at(seat.taken_as);
+    // After a merge, the seat that counts as the buyer's own may be the other person's.
+    const bool is_own = seat.is_own || (!merged.empty() && seat.taken_as == seat.buyer.account);
+    return name_of(is_own ? seat.buyer : PartyId{seat.account});
+}
+
 void SeatView::append_seat(std::string& out, const Seat& seat) const {
     const SeatTexts texts = texts_of_seat(person(seat.buyer.account), sale_.id, seat.id);
     std::string name = *texts.name;
-    if (name.empty()) name = name_of(seat.is_own ? seat.buyer : PartyId{seat.account});
+    if (name.empty()) name = name_on(seat);
     const ItemId item = ledger_.order(seat.id.order).item;
     SaleObject row(out, sale_);
     row.text("id", seat.id.text());
@@ -86,6 +98,13 @@ void SeatView::append_party(std::string& out, const PartyId& party) const {
              guest != nullptr ? guest->is_checked_in : std::ranges::any_of(seats, has_come));
     row.flag("awaits_approval", number != 0 && awaits_approval(sale_, accounts_, number));
     row.flag("has_card", agreed_units(sale_, accounts_, number) > 0);
+    if (guest != nullptr && guest->is_coming) row.flag("coming", true);
+    if (guest != nullptr && guest->companions != 0) row.number("party_size", guest->party_size());
+    row.number("coming_without_seat", seating_.coming_without_seat(number));
+    if (const auto merged = other_names_of(person(number)); !merged.empty()) {
+        JSONList names = row.list("other_names");
+        for (const auto& entry : merged) names.text(entry.second);
+    }
     row.begin("seats") += seats_json(seats);
 }
 
@@ -98,9 +117,11 @@ std::string seat_counts_json(const Seating& seating, const SeatList& seats) {
     return json_text(counts);
 }
 
-nlohmann::json head_count_json(const Seating& seating) {
-    const HeadCount count = seating.head_count();
-    return {{"expected", count.expected}, {"arrived", count.arrived}};
+nlohmann::json head_count_json(const HeadCount& count) {
+    return {{"expected", count.expected},
+            {"arrived", count.arrived},
+            {"coming", count.coming},
+            {"here", count.here}};
 }
 
 }  // namespace gavel::auction

@@ -58,7 +58,9 @@ class SeatsHandler : public SeatRoutes {
         }
         const ListPage page(request);
         const LedgerRead read = co_await read_seats(sale_in(request));
-        co_return page_of_seats(view_of(read), buyer, page);
+        Seating::Scope scope;
+        if (buyer) scope = SeatScope{{*buyer}};
+        co_return page_of_seats(view_of(read, scope), buyer, page);
     }
 
     static Response page_of_seats(const SeatView& view, std::optional<AccountNumber> buyer,
@@ -84,6 +86,7 @@ class SeatsHandler : public SeatRoutes {
         require(AccessMode::accounts, Right::bid, caller, Relation::self);
         const SeatEdits wanted = read_seat_edits(sale_in(request), request.object());
         const SaleId id = wanted.action.sale_id;
+        const SeatScope scope = scope_of(wanted.action);
         Action action = wanted.action;
         authorize(action, caller, AccessMode::accounts, house_.live().book(), nullptr);
         if (house_.rules_version() < first_rules_version(action)) {
@@ -97,7 +100,7 @@ class SeatsHandler : public SeatRoutes {
         if (first.error != SubmitError::none) co_return answer_for(first.error);
         if (!first.outcome) {
             const LedgerRead read = co_await read_seats(id);
-            People::Change records = checked_records(view_of(read), wanted, caller);
+            People::Change records = checked_records(view_of(read, scope), wanted, caller);
             if (!records.edits.empty()) {
                 co_await people_.change(std::move(records));
                 // Nothing may be appended while the log is being applied.
@@ -111,7 +114,7 @@ class SeatsHandler : public SeatRoutes {
             }
             out.begin("seats") += view.seats_json(seats);
         };
-        co_return co_await submit(request.caller(), keys, id, wanted.action, body);
+        co_return co_await submit(request.caller(), keys, id, wanted.action, scope, body);
     }
 
     // A guest must not learn which seats others have, so those count as unknown.

@@ -34,6 +34,7 @@ struct SetItem {
     std::optional<std::int64_t> seats = {};
     bool is_free = false;  // a `price` of 0 makes it a free ticket, and not an appeal
     std::optional<bool> price_includes_tax = {};
+    std::optional<std::int64_t> on_sale_until_us = {};
     bool operator==(const SetItem&) const = default;
 };
 
@@ -65,6 +66,7 @@ struct PlaceOrder {
     bool exceeds_capacity = false;  // only from the desk: the sale's capacity does not apply
     std::optional<KeepCard> keep_card = {};  // only with a `return_url`
     std::vector<ItemId> free_items = {};     // the buyer has seen these without a price
+    bool is_quiet = false;  // the buyer gets no mail about it; not with a `return_url`
 
     std::vector<OrderLine> lines() const {
         std::vector<OrderLine> all{{item, quantity, amount}};
@@ -81,6 +83,7 @@ struct VoidOrder {
     ItemId item = 0;
     OrderId order = 0;
     bool only_if_held = false;
+    bool notifies = false;  // a buyer whose seats change gets a mail
     bool operator==(const VoidOrder&) const = default;
 };
 
@@ -93,6 +96,7 @@ struct ReleaseTickets {
     bool unpaid = false;
     bool free = false;
     std::vector<std::string> buyers = {};  // none: all guests who are not approved
+    bool notifies = false;                 // as in VoidOrder
     bool operator==(const ReleaseTickets&) const = default;
 };
 

@@ -26,6 +26,7 @@ struct AddInvoiceLine {
     bool is_in_full = false;       // ignores `amount`: the full cost of the line or returned units
     bool has_no_rate = false;      // `tax` is not used; set by the log's owner from format 22 on
     std::string address_key = {};  // of shipping, as in ChangeDelivery
+    bool notifies = false;         // a buyer whose seats change gets a mail
     bool operator==(const AddInvoiceLine&) const = default;
 };
 
@@ -34,6 +35,7 @@ struct RemoveInvoiceLine {
     std::string party;
     std::uint64_t line = 0;  // InvoiceLine::id of a free line
     Side side = Side::buyer;
+    bool notifies = false;  // as in AddInvoiceLine
     bool operator==(const RemoveInvoiceLine&) const = default;
 };
 

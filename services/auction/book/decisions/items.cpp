@@ -44,6 +44,7 @@ ItemDetails item_after(const SetItem& change, ItemDetails details) {
     take(details.admits, change.admits);
     take(details.is_available_after_close, change.is_available_after_close);
     take(details.price_includes_tax, change.price_includes_tax);
+    take(details.on_sale_until_us, change.on_sale_until_us);
     return details;
 }
 
@@ -70,10 +71,12 @@ void change_payers_of(Ledger& ledger, ItemId id, std::uint64_t index) {
 // Gives the earlier orders of an item that becomes a ticket its number of seats. An order with
 // returned units keeps its number, because a return refers to particular seats.
 void give_seats_to_orders(Sale& sale, ItemId id, const ItemDetails& ticket) {
-    for (Order& order : sale.ledger.orders) {
+    for (OrderId number = 1; number <= sale.ledger.orders.size(); ++number) {
+        Order& order = sale.ledger.orders[number - 1];
         if (order.item != id || order.is_void || order.bidder.empty()) continue;
         if (order.seats != 0 || order.returned != 0) continue;
         order.seats = ticket.seats;
+        sale.ledger.seat_index.add(number, order);
         sale.items.at(id).further_seats += order.all_seats() - order.quantity;
     }
 }

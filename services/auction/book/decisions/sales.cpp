@@ -47,6 +47,9 @@ std::optional<OutcomeCode> refusal_of(const AuctionBook& book, const SaleDetails
     if (details.tickets_approve && (guest_limit == 0 || guest_limit == any_amount)) {
         return OutcomeCode::needs_guest_limit;
     }
+    if (details.ends_at_us != 0 && details.ends_at_us <= details.announcement.starts_at_us) {
+        return OutcomeCode::ends_before_start;
+    }
     if (details.closes_at_us == 0) return std::nullopt;
     const std::int64_t end_us = book.public_clock().to_log_us(details.closes_at_us);
     if (details.closes_at_us <= details.opens_at_us || (has_new_end && end_us <= book.time_us())) {

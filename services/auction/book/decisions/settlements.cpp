@@ -76,6 +76,7 @@ void AuctionBook::upgrade_ledgers(const Command& command) {
 }
 
 void AuctionBook::follow_ledgers(const Command& command) {
+    forget_head_counts(command.action);
     const std::vector<AccountNumber> renamed = accounts_renamed_by(command.action);
     const bool sets_numbers =
         command.action.is<FinishRestore>() || command.action.is<SkipInvoiceNumbers>();

@@ -200,6 +200,7 @@ void fields(Is<SaleDetails> auto& details, auto& codec) {
     require_limit(details.guest_limit_units.value_or(0), codec);
     require_time(details.opens_at_us, codec);
     require_time(details.closes_at_us, codec);
+    require_time(details.ends_at_us, codec);
     require_interval(details.interval_seconds, codec);
 }
 

@@ -10,12 +10,19 @@
 // The guest list, its changes and those of seats as bytes (codec.h).
 namespace gavel::auction {
 
+void require_companions(std::int64_t count, const auto& codec) {
+    codec.require(count >= 0 && count < limits::max_party_size, "a party is too large");
+}
+
 void fields(Is<Guest> auto& guest, auto& codec) {
     codec.numbered(field<1, 23>(guest.paddles),        //
                    field<2, 23>(guest.limit_units),    //
                    field<3, 23>(guest.table),          //
                    field<4, 23>(guest.is_checked_in),  //
-                   field<5, 23>(guest.is_invited));
+                   field<5, 23>(guest.is_invited),     //
+                   field<6, 35>(guest.is_coming),      //
+                   field<7, 35>(guest.companions));
+    require_companions(guest.companions, codec);
     require_limit(guest.limit_units.value_or(0), codec);
 }
 
@@ -36,7 +43,11 @@ void fields(Is<GuestChange> auto& change, auto& codec) {
                    field<3, 23>(change.table),          //
                    field<4, 23>(change.is_checked_in),  //
                    field<5, 23>(change.removes),        //
-                   field<6, 23>(change.invites));
+                   field<6, 23>(change.invites),        //
+                   field<7, 35>(change.is_coming),      //
+                   field<8, 35>(change.companions),     //
+                   field<9, 35>(change.sends_ticket));
+    require_companions(change.companions.value_or(0), codec);
     if (change.limit_units) require_limit(change.limit_units->value_or(0), codec);
     codec.require(change.paddle.value_or("").size() <= limits::max_paddle_bytes &&
                       change.table.value_or("").size() <= limits::max_table_bytes,

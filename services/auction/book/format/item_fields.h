@@ -33,7 +33,9 @@ void fields(Is<ItemDetails> auto& details, auto& codec) {
                    field<13, 32>(details.is_available_after_close),  //
                    field<14, 33>(details.seats),                     //
                    field<15, 33>(details.is_free),                   //
-                   field<16, 35>(details.price_includes_tax));
+                   field<16, 35>(details.price_includes_tax),        //
+                   field<17, 35>(details.on_sale_until_us));
+    require_time(details.on_sale_until_us, codec);
     require_seats(details.seats, codec);
     codec.require(
         details.level_texts.empty() || details.level_texts.size() == details.levels.size(),
@@ -92,7 +94,9 @@ void fields(Is<SetItem> auto& change, auto& codec) {
                    field<15, 32>(change.is_available_after_close),  //
                    field<16, 33>(change.seats),                     //
                    field<17, 33>(change.is_free),                   //
-                   field<18, 35>(change.price_includes_tax));
+                   field<18, 35>(change.price_includes_tax),        //
+                   field<19, 35>(change.on_sale_until_us));
+    require_time(change.on_sale_until_us.value_or(0), codec);
     require_seats(change.seats.value_or(0), codec);
     require_units(change.price.value_or(0), 0, codec);
     require_percent(change.tax.value_or(0), codec);
@@ -115,14 +119,15 @@ void fields(Is<PlaceOrder> auto& order, auto& codec) {
                    field<7, 33>(order.further_lines),     //
                    field<8, 33>(order.exceeds_capacity),  //
                    field<9, 33>(order.keep_card),         //
-                   field<10, 33>(order.free_items));
+                   field<10, 33>(order.free_items),       //
+                   field<11, 35>(order.is_quiet));
     require_quantity(order.quantity, codec);
     require_units(order.amount, 0, codec);
 }
 
 void fields(Is<VoidOrder> auto& voided, auto& codec) {
     codec(voided.sale_id, voided.item, voided.order);
-    codec.numbered(field<1, 25>(voided.only_if_held));
+    codec.numbered(field<1, 25>(voided.only_if_held), field<2, 35>(voided.notifies));
 }
 
 void fields(Is<ReleaseTickets> auto& release, auto& codec) {
@@ -130,7 +135,8 @@ void fields(Is<ReleaseTickets> auto& release, auto& codec) {
     codec.numbered(field<1, 33>(release.held),    //
                    field<2, 33>(release.unpaid),  //
                    field<3, 33>(release.free),    //
-                   field<4, 33>(release.buyers));
+                   field<4, 33>(release.buyers),  //
+                   field<5, 35>(release.notifies));
 }
 
 }  // namespace gavel::auction

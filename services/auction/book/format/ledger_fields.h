@@ -248,6 +248,12 @@ void fields(Is<Ledger> auto& ledger, Codec& codec) {
                    field<7, 33>(ledger.seats),                     //
                    field<8, 35>(ledger.has_one_allocation));
     if constexpr (Codec::reads) {
+        for (OrderId id = 1; id <= ledger.orders.size(); ++id) {
+            ledger.seat_index.add(id, ledger.order(id));
+        }
+        for (const auto& [seat, marks] : ledger.seats) {
+            if (marks.account != 0) ledger.seat_index.companions.emplace(marks.account, seat.order);
+        }
         for (const auto& [id, party] : ledger.parties) {
             for (const auto* const lots : {&party.bought, &party.consigned}) {
                 for (const AuctionId lot : *lots) {

@@ -284,6 +284,7 @@ void fields(Is<EditSale> auto& edit, auto& codec) {
     StoredSaleFields::code(edit, codec);
     require_units(edit.card_limit_units.value_or(0), 0, codec);
     require_time(edit.starts_at_us.value_or(0), codec);
+    require_time(edit.ends_at_us.value_or(0), codec);
     require_units(edit.goal_units.value_or(0), 0, codec);
     require_limit(edit.guest_limit_units.value_or(0), codec);
     require_time(edit.opens_at_us.value_or(0), codec);
@@ -343,7 +344,8 @@ void fields(Is<AddInvoiceLine> auto& add, auto& codec) {
                    field<4, 22>(add.reduces),      //
                    field<5, 22>(add.is_in_full),   //
                    field<6, 22>(add.has_no_rate),  //
-                   field<7, 35>(add.address_key));
+                   field<7, 35>(add.address_key),  //
+                   field<8, 35>(add.notifies));
     codec.require(add.address_key.size() <= limits::max_invoice_text_bytes, "a key is too long");
     codec.require(add.reduces.names_line() ? !add.has_no_rate : !add.is_in_full,
                   "a discount has options that exclude each other");
@@ -359,7 +361,7 @@ void fields(Is<AddInvoiceLine> auto& add, auto& codec) {
 
 void fields(Is<RemoveInvoiceLine> auto& removal, auto& codec) {
     codec(removal.sale_id, removal.party, removal.line);
-    codec.numbered(field<1, 21>(removal.side));
+    codec.numbered(field<1, 21>(removal.side), field<2, 35>(removal.notifies));
     codec.require(removal.side <= Side::consignor, "a line is on an unknown side");
     require_length(removal.party, limits::max_bidder_bytes, codec);
 }

@@ -94,7 +94,8 @@ using StoredSaleFields = StoredSaleFieldList<
     StoredSaleField<&SaleDetails::capacity, &EditSale::capacity, 10, 22, 33>,
     StoredSaleField<&SaleDetails::seat_question, &EditSale::seat_question, 11, 23, 33>,
     StoredSaleField<&SaleDetails::tickets_approve, &EditSale::tickets_approve, 12, 24, 33>,
-    StoredSaleField<&SaleDetails::pay_at_door, &EditSale::pay_at_door, 13, 25, 33>>;
+    StoredSaleField<&SaleDetails::pay_at_door, &EditSale::pay_at_door, 13, 25, 33>,
+    StoredSaleField<&SaleDetails::ends_at_us, &EditSale::ends_at_us, 14, 26, 35>>;
 
 inline SaleDetails sale_after(const EditSale& edit, SaleDetails details) {
     StoredSaleFields::apply(edit, details);

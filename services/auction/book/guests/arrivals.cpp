@@ -5,7 +5,6 @@
 #include <set>
 #include <string>
 
-#include "common/base/text.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/guests/seating.h"
 #include "services/auction/book/tables/account_table.h"
@@ -28,6 +27,7 @@ void mark_seat(Ledger& ledger, SeatId id, const SeatChange& change) {
     marks.is_named = change.is_named.value_or(marks.is_named);
     marks.has_arrived = change.has_arrived.value_or(marks.has_arrived);
     marks.account = change.account.value_or(marks.account);
+    if (marks.account != 0) ledger.seat_index.companions.emplace(marks.account, id.order);
     if (marks == SeatMarks()) ledger.seats.erase(id);
 }
 
@@ -81,13 +81,7 @@ ChangeSeats with_explicit_arrivals(const Seating& seating, const GuestList& gues
 // The number after the highest one on the list. It skips those that the house has chosen for
 // accounts, whose owners would lose them in this sale.
 std::string next_free_paddle(const GuestList& guests, const AccountTable& accounts) {
-    std::uint64_t number = 0;
-    for (const auto& [account, guest] : guests.entries()) {
-        for (const std::string& paddle : guest.paddles) {
-            number =
-                std::max<std::uint64_t>(number, parse_number<std::uint32_t>(paddle).value_or(0));
-        }
-    }
+    std::uint64_t number = guests.highest_paddle();
     while (true) {
         std::string paddle = std::to_string(++number);
         const AccountNumber owner = accounts.with_paddle(paddle);
@@ -134,6 +128,25 @@ OutcomeCode arrive_on_seats(Sale& sale, const Seating& seating, const AccountTab
 }
 
 }  // namespace
+
+SeatScope scope_of(const ChangeSeats& wanted) {
+    SeatScope scope;
+    for (const auto& [id, change] : wanted.changes) {
+        scope.seats.insert(id);
+        scope.accounts.insert(change.account.value_or(0));
+    }
+    return scope;
+}
+
+SeatScope scope_of(const RecordArrival& arrival) {
+    return {{arrival.account}, arrival.seats};
+}
+
+SeatScope scope_of(const std::vector<GuestChange>& changes) {
+    SeatScope scope;
+    for (const GuestChange& change : changes) scope.accounts.insert(change.account);
+    return scope;
+}
 
 std::optional<RefusedSeat> refused_seat(const Seating& seating, const GuestList& guests,
                                         const AccountTable& accounts, const ChangeSeats& wanted) {
@@ -190,8 +203,8 @@ OutcomeCode change_seats(Sale& sale, const Seating& seating, const AccountTable&
     return OutcomeCode::accepted;
 }
 
-OutcomeCode record_arrival(Sale& sale, const AccountTable& accounts, const RecordArrival& arrival) {
-    const Seating seating(sale, accounts);
+OutcomeCode record_arrival(Sale& sale, const Seating& seating, const AccountTable& accounts,
+                           const RecordArrival& arrival) {
     const PartyId party = arriving_party(seating, accounts, arrival);
     const AccountNumber guest = party.account;
     SeatList seats = arrival.seats.empty() ? seating.used_by(guest) : SeatList();
@@ -218,14 +231,28 @@ OutcomeCode record_arrival(Sale& sale, const AccountTable& accounts, const Recor
 void change_guests_and_seats(Sale& sale, const AccountTable& accounts,
                              const std::vector<GuestChange>& changes) {
     sale.guests.apply(changes);
+    unmark_seated(sale, accounts, scope_of(changes).accounts);
     std::set<AccountNumber> absent;
     for (const GuestChange& change : changes) {
         if (change.removes || !change.is_checked_in.value_or(true)) absent.insert(change.account);
     }
     if (absent.empty() || sale.ledger.seats.empty()) return;
-    const Seating seating(sale, accounts);
+    const Seating seating(sale, accounts, SeatScope{absent});
     for (const Seat& seat : seating.all()) {
         if (absent.contains(seat.guest())) mark_seat(sale.ledger, seat.id, {.has_arrived = false});
+    }
+}
+
+void unmark_seated(Sale& sale, const AccountTable& accounts, std::set<AccountNumber> holders) {
+    std::erase_if(holders, [&sale](AccountNumber number) {
+        const Guest* const guest = sale.guests.find(number);
+        return guest == nullptr || !guest->is_coming;
+    });
+    if (holders.empty()) return;
+    const Seating seating(sale, accounts, SeatScope{holders});
+    for (const AccountNumber number : holders) {
+        if (seating.used_by(number).empty()) continue;
+        sale.guests.apply({{.account = number, .is_coming = false}});
     }
 }
 

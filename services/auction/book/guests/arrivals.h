@@ -1,9 +1,11 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "services/auction/book/actions/seat_actions.h"
+#include "services/auction/book/guests/seating.h"
 #include "services/auction/book/outcome.h"
 #include "services/auction/book/sale/sale.h"
 
@@ -12,7 +14,11 @@
 namespace gavel::auction {
 
 class AccountTable;
-class Seating;
+
+// All that the command can read or change.
+SeatScope scope_of(const ChangeSeats& wanted);
+SeatScope scope_of(const RecordArrival& arrival);
+SeatScope scope_of(const std::vector<GuestChange>& changes);
 
 struct RefusedSeat {
     OutcomeCode code;
@@ -28,12 +34,16 @@ PartyId arriving_party(const Seating& seating, const AccountTable& accounts,
 // Both change nothing unless they return `accepted`.
 OutcomeCode change_seats(Sale& sale, const Seating& seating, const AccountTable& accounts,
                          const ChangeSeats& wanted);
-OutcomeCode record_arrival(Sale& sale, const AccountTable& accounts, const RecordArrival& arrival);
+OutcomeCode record_arrival(Sale& sale, const Seating& seating, const AccountTable& accounts,
+                           const RecordArrival& arrival);
 
 // Applies the changes to the guest list. If one of them takes a check-in back or removes a guest,
 // her seats lose their arrivals, unless the ledger is in the archive.
 // REQUIRES: there is no GuestList::first_clash()
 void change_guests_and_seats(Sale& sale, const AccountTable& accounts,
                              const std::vector<GuestChange>& changes);
+
+// Ends the mark "coming" of those of these holders who have a seat.
+void unmark_seated(Sale& sale, const AccountTable& accounts, std::set<AccountNumber> holders);
 
 }  // namespace gavel::auction

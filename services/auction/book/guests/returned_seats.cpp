@@ -54,7 +54,7 @@ std::set<SeatId> seats_to_return(const Sale& sale, const AccountTable& accounts,
                                  const ReducedLine& wanted) {
     const InvoiceLine* const line = find_reduced(buyer.free_lines, wanted);
     if (wanted.quantity == 0 || line == nullptr || line->order == 0) return {};
-    const Seating seating(sale, accounts);
+    const Seating seating(sale, accounts, SeatScope{.seats = {{line->order, 1}}});
     SeatList standing;
     for (const Seat& seat : seating.all()) {
         if (seat.id.order == line->order && !seat.is_returned) standing.push_back(&seat);

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <set>
 #include <tuple>
+#include <utility>
 
 #include "services/auction/book/guests/returned_seats.h"
 #include "services/auction/book/guests/tickets.h"
@@ -52,6 +53,16 @@ const Seat* likely_seat_of_buyer(const Ledger& ledger, const SeatList& bought) {
     return best->is_returned ? nullptr : best;
 }
 
+template <class Key>
+std::vector<OrderId> orders_under(const std::set<std::pair<Key, OrderId>>& index, const Key& key) {
+    std::vector<OrderId> found;
+    for (auto entry = index.lower_bound({key, 0}); entry != index.end() && entry->first == key;
+         ++entry) {
+        found.push_back(entry->second);
+    }
+    return found;
+}
+
 }  // namespace
 
 const char* to_string(SeatState state) {
@@ -59,29 +70,96 @@ const char* to_string(SeatState state) {
     return state == SeatState::paid ? "paid" : "unpaid";
 }
 
-Seating::Seating(const Sale& with_ledger, const GuestList& guests, const AccountTable& accounts)
-    : sale_(with_ledger), guests_(guests) {
+Seating::Seating(const Sale& with_ledger, const GuestList& guests, const AccountTable& accounts,
+                 const Scope& scope)
+    : sale_(with_ledger), guests_(guests), has_tickets_(with_ledger.has_tickets()) {
     const Ledger& ledger = sale_.ledger;
-    std::vector<const Party*> invoices(ledger.orders.size() + 1);  // by the id of an order
-    for (const auto& [id, party] : ledger.parties) {
-        for (const InvoiceLine& line : party.free_lines) invoices.at(line.order) = &party;
-    }
-    for (OrderId id = 1; id <= ledger.orders.size(); ++id) {
+    // Above this limit, the seats of an order depend on all earlier orders.
+    if (ledger.seat_index.most_seats < limits::max_seats_of_sale) scope_ = scope;
+    for (const auto& [id, invoice] : scope_ ? orders_around(*scope_, accounts) : all_orders()) {
         if (seat_count(sale_, id) == 0) continue;
-        if (invoices[id] != nullptr || was_on_invoice(ledger, id, accounts)) {
-            add_order(id, invoices[id], accounts);
+        if (invoice != nullptr || was_on_invoice(ledger, id, accounts)) {
+            add_order(id, invoice, accounts);
         }
     }
     for (Seat& seat : seats_) {
         by_buyer_[seat.buyer].push_back(&seat);
         if (seat.account != 0) by_companion_[seat.account].push_back(&seat);
     }
-    for (const auto& [buyer, bought] : by_buyer_) {
-        const Seat* const own = likely_seat_of_buyer(ledger, bought);
-        if (own != nullptr && own->account == 0)
-            seats_[static_cast<std::size_t>(own - seats_.data())].is_own = true;
-    }
+    for (const auto& [buyer, bought] : by_buyer_) choose_own_seats(bought);
     follow_guest_list();
+}
+
+Seating::Orders Seating::all_orders() const {
+    Orders orders;
+    for (OrderId id = 1; id <= sale_.ledger.orders.size(); ++id) {
+        if (seat_count(sale_, id) != 0) orders.emplace_hint(orders.end(), id, nullptr);
+    }
+    for (const auto& [id, party] : sale_.ledger.parties) {
+        for (const InvoiceLine& line : party.free_lines) {
+            const auto order = orders.find(line.order);
+            if (order != orders.end()) order->second = &party;
+        }
+    }
+    return orders;
+}
+
+Seating::Orders Seating::orders_around(SeatScope& scope, const AccountTable& accounts) const {
+    const Ledger& ledger = sale_.ledger;
+    std::set<PartyId> known;
+    std::vector<PartyId> unread;
+    const auto add_person = [&](const PartyId& one) {
+        if (one.is_nobody()) return;
+        if (one.account != 0) scope.accounts.insert(accounts.holder_of(one.account));
+        for (const AccountNumber number : accounts.numbers_of(one.account)) {
+            if (known.insert({number, one.name}).second) unread.push_back({number, one.name});
+        }
+    };
+    const auto add_buyer_of = [&](OrderId id) {
+        if (id != 0 && id <= ledger.orders.size()) add_person(PartyId::of(ledger.order(id).bidder));
+    };
+    for (const AccountNumber number : std::exchange(scope.accounts, {})) add_person({number});
+    for (const SeatId seat : scope.seats) add_buyer_of(seat.order);
+
+    Orders orders;
+    while (!unread.empty()) {
+        const PartyId party = std::move(unread.back());
+        unread.pop_back();
+        for (const OrderId id : orders_under(ledger.seat_index.companions, party.account)) {
+            add_buyer_of(id);
+        }
+        for (const InvoiceLine& line : ledger.party(party).free_lines) {
+            if (line.order != 0) orders[line.order] = &ledger.party(party);
+        }
+        for (const OrderId id : orders_under(ledger.seat_index.orders, party)) {
+            add_buyer_of(id);
+            orders.try_emplace(id);
+            scope.seats.insert({id, 1});
+            for (auto marks = ledger.seats.lower_bound({id, 0});
+                 marks != ledger.seats.end() && marks->first.order == id; ++marks) {
+                add_person({marks->second.account});
+            }
+        }
+    }
+    return orders;
+}
+
+// Accounts that have been merged each had a seat of their own before.
+void Seating::choose_own_seats(const SeatList& bought) {
+    const auto likely_seat = [this](const SeatList& seats) -> Seat* {
+        const Seat* const own = likely_seat_of_buyer(sale_.ledger, seats);
+        if (own == nullptr || own->account != 0) return nullptr;
+        return &seats_[static_cast<std::size_t>(own - seats_.data())];
+    };
+    if (Seat* const own = likely_seat(bought)) own->is_own = true;
+    std::map<AccountNumber, SeatList> by_number;
+    for (const Seat* const seat : bought) {
+        by_number[account_named(sale_.ledger.order(seat->id.order).bidder)].push_back(seat);
+    }
+    for (const auto& [number, seats] : by_number) {
+        Seat* const own = likely_seat(seats);
+        if (own != nullptr && own->taken_as == 0) own->taken_as = number;
+    }
 }
 
 void Seating::add_order(OrderId id, const Party* invoice, const AccountTable& accounts) {
@@ -100,6 +178,9 @@ void Seating::add_order(OrderId id, const Party* invoice, const AccountTable& ac
         const auto marks = ledger.seats.find(seat.id);
         if (marks == ledger.seats.end()) continue;
         seat.account = present_companion(marks->second.account, buyer, accounts);
+        if (seat.account != 0 || accounts.holder_of(marks->second.account) == buyer.account) {
+            seat.taken_as = marks->second.account;
+        }
         seat.is_named = marks->second.is_named;
         seat.has_arrived = marks->second.has_arrived;
     }
@@ -161,17 +242,35 @@ SeatState Seating::state_of(const Seat& seat) const {
     return known->second ? SeatState::paid : SeatState::unpaid;
 }
 
+std::int64_t Seating::coming_without_seat(AccountNumber number) const {
+    const Guest* const guest = guests_.find(number);
+    if (guest == nullptr || (has_tickets_ && !guest->is_coming && !guest->is_checked_in)) return 0;
+    return used_by(number).empty() ? guest->party_size() : 0;
+}
+
 HeadCount Seating::head_count() const {
     HeadCount count;
     for (const Seat& seat : seats_) {
         if (!seat.is_returned) ++count.expected;
         if (seat.has_arrived) ++count.arrived;
     }
-    for (const auto& [number, guest] : guests_.entries()) {
+    count.coming = count.expected;
+    count.here = count.arrived;
+    const auto count_guest = [&](AccountNumber number, const Guest& guest) {
+        const std::int64_t people = coming_without_seat(number);
+        count.coming += people;
+        if (guest.is_checked_in) count.here += people;
         const bool had_seat = by_buyer_.contains({number}) || by_companion_.contains(number);
-        if (had_seat && (!guest.is_checked_in || !used_by(number).empty())) continue;
+        if (had_seat && (!guest.is_checked_in || people == 0)) return;
         ++count.expected;
         if (guest.is_checked_in) ++count.arrived;
+    };
+    if (!scope_) {
+        for (const auto& [number, guest] : guests_.entries()) count_guest(number, guest);
+        return count;
+    }
+    for (const AccountNumber number : scope_->accounts) {
+        if (const Guest* const guest = guests_.find(number)) count_guest(number, *guest);
     }
     return count;
 }

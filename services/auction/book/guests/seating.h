@@ -2,8 +2,11 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <set>
 #include <vector>
 
+#include "services/auction/book/guests/head_count.h"
 #include "services/auction/book/sale/sale.h"
 
 namespace gavel::auction {
@@ -21,6 +24,9 @@ struct Seat {
     PartyId buyer;
     const Party* invoice = nullptr;  // that has the order's line; null if the order is void
     AccountNumber account = 0;       // the companion's own
+    // The number under which the companion or the buyer has taken this seat for herself. After a
+    // merge, it tells whose name belongs on the seat. 0: none.
+    AccountNumber taken_as = 0;
     bool is_returned = false;
     bool is_own = false;  // the one that the buyer presumably takes herself
     bool is_named = false;
@@ -28,13 +34,15 @@ struct Seat {
 
     // The account whose paddle and entry on the guest list the seat uses; 0: none.
     AccountNumber guest() const { return account != 0 ? account : buyer.account; }
+    bool operator==(const Seat&) const = default;
 };
 
 using SeatList = std::vector<const Seat*>;
 
-struct HeadCount {
-    std::int64_t expected = 0;
-    std::int64_t arrived = 0;
+// The people and seats that a command or a request is about.
+struct SeatScope {
+    std::set<AccountNumber> accounts = {};
+    std::set<SeatId> seats = {};
 };
 
 // The seats of a sale, computed from its orders of tickets, their returns and Ledger::seats. A held
@@ -43,14 +51,18 @@ struct HeadCount {
 // A guest can be checked in on the guest list while none of her seats is marked as arrived, for
 // example if she buys her tickets inside. Then her own seat counts as arrived.
 //
-// The constructor reads all orders, so make one for a request, and none for a bid. Borrows its
-// arguments, and does not follow their changes.
+// Without a scope, the constructor reads all orders. With one, it may leave out all parties that
+// share no seat with the scope, so its cost does not grow with the sale. Borrows its arguments, and
+// does not follow their changes.
 class Seating {
   public:
-    Seating(const Sale& sale, const AccountTable& accounts)
-        : Seating(sale, sale.guests, accounts) {}
+    using Scope = std::optional<SeatScope>;
+
+    Seating(const Sale& sale, const AccountTable& accounts, const Scope& scope = {})
+        : Seating(sale, sale.guests, accounts, scope) {}
     // For a copy of a sale from the archive, which has no guest list.
-    Seating(const Sale& with_ledger, const GuestList& guests, const AccountTable& accounts);
+    Seating(const Sale& with_ledger, const GuestList& guests, const AccountTable& accounts,
+            const Scope& scope = {});
     Seating(const Seating&) = delete;
     Seating& operator=(const Seating&) = delete;
 
@@ -66,16 +78,29 @@ class Seating {
     const Seat* find(SeatId id) const;
 
     SeatState state_of(const Seat& seat) const;
+    // The people who come on the account's entry of the guest list without a seat. In a sale with
+    // tickets, that requires the mark "coming" or a check-in.
+    std::int64_t coming_without_seat(AccountNumber number) const;
     // Counts the standing seats, and the listed guests without one. A guest whose seats were all
-    // returned or given to others counts only if she has come nevertheless.
+    // returned or given to others is expected only if she has come nevertheless.
     HeadCount head_count() const;
+    // The scope with all parties that it has brought in. Nothing if this is the whole sale.
+    const Scope& scope() const { return scope_; }
 
   private:
+    using Orders = std::map<OrderId, const Party*>;  // each with its Seat::invoice
+
+    Orders all_orders() const;
+    // Extends the scope by all who share a seat with it.
+    Orders orders_around(SeatScope& scope, const AccountTable& accounts) const;
     void add_order(OrderId id, const Party* invoice, const AccountTable& accounts);
+    void choose_own_seats(const SeatList& bought);
     void follow_guest_list();
 
     const Sale& sale_;
     const GuestList& guests_;
+    const bool has_tickets_;
+    Scope scope_;
     std::vector<Seat> seats_;
     std::map<PartyId, SeatList> by_buyer_;
     std::map<AccountNumber, SeatList> by_companion_;

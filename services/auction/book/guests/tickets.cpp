@@ -12,8 +12,10 @@ void admit_buyer(Sale& sale, const AccountTable& accounts, const std::string& bu
     const AccountNumber number = accounts.holder_of(account_named(buyer));
     const Account* const account = number == house_account ? nullptr : accounts.find(number);
     if (account == nullptr || account->state == AccountState::deleted) return;
-    if (sale.guests.find(number) != nullptr) return;
-    if (sale.guests.entries().size() < limits::max_guests) sale.guests.apply({{.account = number}});
+    const Guest* const guest = sale.guests.find(number);
+    if (guest == nullptr ? sale.guests.entries().size() < limits::max_guests : guest->is_coming) {
+        sale.guests.apply({{.account = number, .is_coming = false}});
+    }
 }
 
 void admit_buyers_of(Sale& sale, const AccountTable& accounts, ItemId ticket) {

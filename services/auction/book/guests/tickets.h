@@ -10,8 +10,8 @@ namespace gavel::auction {
 
 class AccountTable;
 
-// Adds the buyer to the guest list, unless the list is full or has her. A buyer without an account
-// cannot be on it.
+// Adds the buyer to the guest list unless it is full, and ends her mark "coming". A buyer without
+// an account cannot be on the list.
 void admit_buyer(Sale& sale, const AccountTable& accounts, const std::string& buyer);
 
 // Does so for each standing order of an item that has become a ticket.

@@ -16,8 +16,9 @@ void check_seats(const AuctionBook& book, const Sale& sale) {
         assert(!ledger.order(id.order).is_held && marks != SeatMarks());
         assert(marks.account == 0 || book.accounts().find(marks.account) != nullptr);
     }
-    // The door expects exactly the people whom the standing orders admit.
     const Seating seating(sale, book.accounts());
+    assert(book.head_count(sale) == seating.head_count());
+    // The door expects exactly the people whom the standing orders admit.
     if (std::ssize(seating.all()) >= limits::max_seats_of_sale) return;
     std::map<OrderId, std::int64_t> standing;
     for (const Seat& seat : seating.all()) standing[seat.id.order] += seat.is_returned ? 0 : 1;

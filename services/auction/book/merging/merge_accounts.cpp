@@ -3,6 +3,7 @@
 
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/billing/invoices/moved_debts.h"
+#include "services/auction/book/guests/arrivals.h"
 
 // The part of AuctionBook that merges accounts.
 namespace gavel::auction {
@@ -62,6 +63,7 @@ Outcome AuctionBook::decide(const MergeAccounts& both, const Command& command) {
         move_held_orders(sales_.find_mutable(id)->ledger,
                          context.person(name_of_account(both.into)));
         move_debts(*sales_.find_mutable(id), both.account, context);
+        unmark_seated(*sales_.find_mutable(id), accounts_, {both.into});
     }
     return merged;
 }

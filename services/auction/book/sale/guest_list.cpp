@@ -1,9 +1,11 @@
 #include "services/auction/book/sale/guest_list.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <set>
 #include <utility>
 
+#include "common/base/text.h"
 #include "services/auction/book/sale/folded_name.h"
 
 namespace gavel::auction {
@@ -32,6 +34,8 @@ Guest GuestList::after(const GuestChange& change) const {
     guest.table = change.table.value_or(guest.table);
     guest.is_checked_in = change.is_checked_in.value_or(guest.is_checked_in);
     guest.is_invited = guest.is_invited || change.invites;
+    guest.is_coming = change.is_coming.value_or(guest.is_coming);
+    guest.companions = change.companions.value_or(guest.companions);
     return guest;
 }
 
@@ -66,7 +70,9 @@ bool GuestList::add(AccountNumber account, Guest guest) {
     bool are_free = true;
     for (const std::string& paddle : guest.paddles) {
         are_free = by_paddle_.emplace(paddle_key(paddle), account).second && are_free;
+        if (const auto number = parse_number<std::uint32_t>(paddle)) numbers_.insert(*number);
     }
+    marked_people_ += guest.marked_people();
     entries_.emplace(account, std::move(guest));
     return are_free;
 }
@@ -74,7 +80,13 @@ bool GuestList::add(AccountNumber account, Guest guest) {
 void GuestList::remove(AccountNumber account) {
     const auto entry = entries_.extract(account);
     if (!entry) return;
-    for (const std::string& paddle : entry.mapped().paddles) by_paddle_.erase(paddle_key(paddle));
+    for (const std::string& paddle : entry.mapped().paddles) {
+        by_paddle_.erase(paddle_key(paddle));
+        if (const auto number = parse_number<std::uint32_t>(paddle)) {
+            numbers_.erase(numbers_.find(*number));
+        }
+    }
+    marked_people_ -= entry.mapped().marked_people();
 }
 
 void GuestList::join(AccountNumber account, AccountNumber into, std::int64_t limit_units) {
@@ -86,6 +98,8 @@ void GuestList::join(AccountNumber account, AccountNumber into, std::int64_t lim
     if (joined.table.empty()) joined.table = other.table;
     joined.is_checked_in = joined.is_checked_in || other.is_checked_in;
     joined.is_invited = joined.is_invited || other.is_invited;
+    joined.is_coming = joined.is_coming || other.is_coming;
+    joined.companions = std::max(joined.companions, other.companions);
     remove(account);
     remove(into);
     add(into, std::move(joined));

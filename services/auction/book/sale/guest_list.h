@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,6 +21,12 @@ struct Guest {
     std::string table = {};
     bool is_checked_in = false;
     bool is_invited = false;  // by mail
+    // The desk expects her without a ticket. The mark ends when she gets a seat.
+    bool is_coming = false;
+    std::int64_t companions = 0;  // who come with her; they count only while she has no seat
+
+    std::int64_t party_size() const { return 1 + companions; }
+    std::int64_t marked_people() const { return is_coming ? party_size() : 0; }
     bool operator==(const Guest&) const = default;
 };
 
@@ -32,6 +39,9 @@ struct GuestChange {
     std::optional<bool> is_checked_in = {};
     bool invites = false;  // queues a mail, unless the sale is a rehearsal
     bool removes = false;  // removes the entry; the other fields are ignored
+    std::optional<bool> is_coming = {};
+    std::optional<std::int64_t> companions = {};
+    bool sends_ticket = false;  // queues a mail, like `invites`
     bool operator==(const GuestChange&) const = default;
 };
 
@@ -45,6 +55,10 @@ class GuestList {
     bool has_paddles() const { return !by_paddle_.empty(); }
     // 0: no entry has it.
     AccountNumber with_paddle(std::string_view paddle) const;
+    // Of the paddles that are numbers; 0: there is none.
+    std::uint32_t highest_paddle() const { return numbers_.empty() ? 0 : *numbers_.rbegin(); }
+    // The sum of Guest::marked_people().
+    std::int64_t marked_people() const { return marked_people_; }
 
     // The first change that would give the same paddle to two entries; null if there is none.
     const GuestChange* first_clash(const std::vector<GuestChange>& changes) const;
@@ -68,6 +82,8 @@ class GuestList {
 
     std::map<AccountNumber, Guest> entries_;
     std::map<std::string, AccountNumber> by_paddle_;  // by paddle_key()
+    std::multiset<std::uint32_t> numbers_;
+    std::int64_t marked_people_ = 0;
 };
 
 }  // namespace gavel::auction

@@ -36,6 +36,7 @@ struct ItemDetails {
     std::int64_t seats = 0;  // the people whom one unit of a ticket admits; 0: not chosen, so one
     bool is_free = false;    // a ticket with the price 0. An appeal can admit its givers, too
     bool price_includes_tax = false;
+    std::int64_t on_sale_until_us = 0;  // Unix time; 0: none
 
     bool is_appeal() const { return price == 0 && !is_free; }
     std::int64_t seats_per_unit() const { return seats == 0 ? 1 : seats; }

@@ -5,6 +5,7 @@
 
 #include "common/base/bytes.h"
 #include "services/auction/book/sale/folded_name.h"
+#include "services/contract/limits.h"
 
 namespace gavel::auction {
 
@@ -49,6 +50,11 @@ std::string Ledger::spelling_of(const std::string& bidder) const {
     const auto known = spellings.lower_bound({other.name, ""});
     if (known != spellings.end() && known->first == other.name) other.name = known->second;
     return parties.contains(other) ? party(other).bidder : bidder;
+}
+
+void SeatIndex::add(OrderId id, const Order& order) {
+    orders.emplace(PartyId::of(order.bidder), id);
+    most_seats += std::min(order.all_seats(), limits::max_seats_of_buyer);
 }
 
 void Ledger::note_spelling(const PartyId& id) {

@@ -289,6 +289,19 @@ struct SeatMarks {
     bool operator==(const SeatMarks&) const = default;
 };
 
+// Finds the seats of a few people without a pass over all orders. It is rebuilt when the ledger is
+// read, and not stored. Entries are never removed, so readers check them against the ledger.
+struct SeatIndex {
+    // An order may since have moved to the holder of that account.
+    std::set<std::pair<PartyId, OrderId>> orders;
+    std::set<std::pair<AccountNumber, OrderId>> companions;
+    std::int64_t most_seats = 0;  // at least as many as all orders have
+
+    // Call it for a new order, and after a change of its seats.
+    void add(OrderId id, const Order& order);
+    bool operator==(const SeatIndex&) const { return true; }
+};
+
 // The facts from which the invoices and statements of a sale follow (positions.h). All of it is
 // private: no event or journal has any of it. Part of the book.
 struct Ledger {
@@ -308,6 +321,7 @@ struct Ledger {
     std::map<SeatId, SeatMarks> seats = {};  // only those with a mark
     // The book has reached format 35, from which on allocation_of() alone decides what is paid.
     bool has_one_allocation = false;
+    SeatIndex seat_index = {};
 
     const Order& order(OrderId id) const { return orders.at(id - 1); }
     // The name of the party that differs from this one only in case; without one, this name.

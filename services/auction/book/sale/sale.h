@@ -53,6 +53,8 @@ struct SaleDetails {
     // A paid ticket gives `guest_limit_units`, which is then an amount above 0.
     bool tickets_approve = false;
     bool pay_at_door = false;  // guests who are not approved may order tickets without paying
+    // The Unix time at which the event is over, and guests can buy no more tickets; 0: none.
+    std::int64_t ends_at_us = 0;
     bool operator==(const SaleDetails&) const = default;
 };
 
@@ -85,6 +87,7 @@ struct EditSale {
     std::optional<SeatQuestion> seat_question = {};
     std::optional<bool> tickets_approve = {};
     std::optional<bool> pay_at_door = {};
+    std::optional<std::int64_t> ends_at_us = {};
     bool operator==(const EditSale&) const = default;
 };
 
@@ -179,14 +182,36 @@ struct Sale {
         if (state == SaleState::closed) return item.is_available_after_close;
         return state == SaleState::open;
     }
+    // The Unix time from which guests can no longer order this item themselves; 0: none.
+    std::int64_t end_of_offer_us(const ItemDetails& item) const {
+        const std::int64_t own = item.on_sale_until_us;
+        const std::int64_t of_event = item.admits ? details.ends_at_us : 0;
+        return own == 0 || (of_event != 0 && of_event < own) ? of_event : own;
+    }
+    bool is_offer_over(const ItemDetails& item, std::int64_t unix_us) const {
+        return end_of_offer_us(item) != 0 && unix_us >= end_of_offer_us(item);
+    }
+    bool has_tickets() const {
+        for (const auto& entry : items) {
+            if (entry.second.details.admits) return true;
+        }
+        return false;
+    }
     // The seats of all standing and held tickets. The desk can take more than the capacity.
     std::int64_t seats_taken() const {
         std::int64_t seats = 0;
         for (const auto& entry : items) seats += entry.second.seats_taken();
         return seats;
     }
-    bool has_room_for(std::int64_t seats) const {
-        return seats == 0 || details.capacity == 0 || seats_taken() + seats <= details.capacity;
+    // Negative if the desk has exceeded the capacity. REQUIRES: the sale has a capacity
+    std::int64_t seats_left() const {
+        return details.capacity - seats_taken() - guests.marked_people();
+    }
+    // Seats replace the mark "coming" of their buyer, so her own mark takes no room from them.
+    bool has_room_for(std::int64_t seats, AccountNumber buyer = 0) const {
+        if (seats == 0 || details.capacity == 0) return true;
+        const Guest* const guest = guests.find(buyer);
+        return seats <= seats_left() + (guest == nullptr ? 0 : guest->marked_people());
     }
     // True if an order of this item that is not paid at once is due at the door.
     bool sells_at_door(const ItemDetails& item) const {

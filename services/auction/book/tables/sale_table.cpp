@@ -22,6 +22,7 @@ Sale& SaleTable::add(Sale sale) {
 }
 
 void SaleTable::remove(SaleId id) {
+    head_counts_.erase(id);
     resting_.erase({sales_.at(id).resting_since_us, id});
     sales_.erase(id);
     watch(id);

@@ -2,11 +2,13 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <unordered_map>
 #include <utility>
 
 #include "services/auction/book/format/codec.h"
+#include "services/auction/book/guests/head_count.h"
 #include "services/auction/book/sale/sale.h"
 
 namespace gavel::auction {
@@ -43,6 +45,9 @@ class SaleTable {
     Sale* resting_since(std::int64_t until_us);
     void rest(Sale& sale, std::int64_t since_us);
 
+    // The cache of AuctionBook::head_count(); no value: the people must be counted again.
+    std::optional<HeadCount>& cached_head_count(SaleId id) const { return head_counts_[id]; }
+
     bool operator==(const SaleTable& other) const { return sales_ == other.sales_; }
     friend void fields(Is<SaleTable> auto& table, auto& codec) { codec(table.sales_); }
 
@@ -62,6 +67,7 @@ class SaleTable {
     std::unordered_map<SaleId, Derived> derived_;
     std::set<std::pair<std::int64_t, SaleId>> due_;
     std::set<std::pair<std::int64_t, SaleId>> resting_;
+    mutable std::map<SaleId, std::optional<HeadCount>> head_counts_;
 };
 
 }  // namespace gavel::auction

@@ -53,7 +53,10 @@ void BoxOffice::begin() {
     demand("POST", "open", json::object());
     // The doors give out paddles only if the list has one.
     demand("POST", "/accounts", one_new_account(), [this](const json& made) {
-        const json host{{"account", new_account_in(made)}, {"paddle", 100}, {"checked_in", true}};
+        const json host{{"account", new_account_in(made)},
+                        {"paddle", 100},
+                        {"checked_in", true},
+                        {"party_size", 2}};
         demand("PATCH", "guests", {{"guests", json::array({host})}});
     });
     writer_.pause();
@@ -81,7 +84,7 @@ void BoxOffice::act() {
 // An act that does not apply to this seat queues nothing.
 void BoxOffice::act_on(Seat& seat) {
     if (!buyers_.contains(seat.buyer)) return void_order(seat);
-    switch (world_.queue().random(18)) {
+    switch (world_.queue().random(19)) {
         case 0: return pay(seat.buyer);
         case 1: return return_unit(seat);
         case 2: return void_order(seat);
@@ -95,6 +98,7 @@ void BoxOffice::act_on(Seat& seat) {
         case 10:
         case 11:
         case 12: return arrive(seat.buyer);
+        case 13: return send_ticket(seat.buyer);
         default: return name(seat);
     }
 }
@@ -174,7 +178,7 @@ void BoxOffice::return_unit(const Seat& seat) {
 }
 
 void BoxOffice::void_order(const Seat& seat) {
-    demand("DELETE", "items/" + seat.item + "/orders/" + seat.order, json::object(),
+    demand("DELETE", "items/" + seat.item + "/orders/" + seat.order, {{"notify", true}},
            [this, &seat](const json&) {
                count("voids");
                for (Seat& one : seats_) one.is_returned |= one.order == seat.order;
@@ -188,12 +192,21 @@ void BoxOffice::release(AccountNumber buyer) {
     const Seats lost = standing([=](const Seat& one) { return !is_exempt && one.buyer == buyer; });
     demand("POST", "tickets/release",
            {{"kinds", json::array({"unpaid", "free"})},
+            {"notify", true},
             {"buyers", json::array({name_of_account(buyer)})}},
            [this, lost](const json& answer) {
                count(lost.empty() ? "releases that spare a payer" : "releases");
                expect(answer.at("seats") == lost.size(), "a release frees " + json_text(answer));
                for (Seat* const one : lost) one->is_returned = true;
            });
+}
+
+// The mark "coming" must take no room, because she has seats.
+void BoxOffice::send_ticket(AccountNumber buyer) {
+    const json entry{
+        {"account", buyer}, {"send_ticket", true}, {"coming", !sharing_paddle_of(buyer).empty()}};
+    demand("PATCH", "guests", {{"guests", json::array({entry})}},
+           [this](const json&) { count("tickets sent again"); });
 }
 
 void BoxOffice::announce() {

@@ -66,6 +66,7 @@ class BoxOffice {
     void give_account(Seat& seat);
     void merge(AccountNumber buyer, AccountNumber into);
     void erase(AccountNumber buyer);
+    void send_ticket(AccountNumber buyer);
     void announce();
 
     // Queues a write that must be accepted. A target without "/" at its start is below the sale.

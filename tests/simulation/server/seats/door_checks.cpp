@@ -15,6 +15,8 @@ struct DoorTally {
     std::int64_t seats = 0;
     std::int64_t arrived_on_seats = 0;
     std::int64_t inside_without_seat = 0;
+    std::int64_t coming_without_seat = 0;
+    std::int64_t here_without_seat = 0;
     std::set<std::string> paddles;
     bool repeats_paddle = false;
 
@@ -34,6 +36,9 @@ struct DoorTally {
         }
         add_paddle(text_member(party, "paddle"));
         if (is_inside && !has_seat) ++inside_without_seat;
+        const std::int64_t size = has_seat ? 0 : party.value("party_size", 1);
+        if (is_inside) here_without_seat += size;
+        if (is_inside || party.contains("coming")) coming_without_seat += size;
     }
 };
 
@@ -52,7 +57,9 @@ void check_door(World& world, const std::string& sale, std::int64_t capacity) {
     expect(tally.seats <= capacity, "the hall is oversold");
     expect(!tally.repeats_paddle, "two guests have one paddle");
     const json people{{"expected", tally.seats + tally.inside_without_seat},
-                      {"arrived", tally.arrived_on_seats + tally.inside_without_seat}};
+                      {"arrived", tally.arrived_on_seats + tally.inside_without_seat},
+                      {"coming", tally.seats + tally.coming_without_seat},
+                      {"here", tally.arrived_on_seats + tally.here_without_seat}};
     expect(door->at("counts") == people, "the door should count " + json_text(people));
     const json& counts = list->at("counts");
     expect(counts.value("paid", 0) + counts.value("unpaid", 0) == tally.seats &&

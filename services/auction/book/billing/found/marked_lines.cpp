@@ -74,6 +74,7 @@ void restore_order(Sale& sale, const std::string& buyer, const LineMark& mark,
                                   .seats = mark.seats,
                                   .is_due_at_door = !mark.is_prepaid && sale.sells_at_door(item),
                                   .included_rate = mark.includes_tax ? mark.tax : 0};
+    sale.ledger.seat_index.add(id, sale.ledger.order(id));
     charge_order(sale, id, mark.shows_name, context);
     sale.ledger.change(buyer, context.index).free_lines.back().tax = mark.tax;
 }

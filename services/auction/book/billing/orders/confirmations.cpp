@@ -1,6 +1,8 @@
 #include "services/auction/book/billing/orders/confirmations.h"
 
 #include <algorithm>
+#include <utility>
+#include <vector>
 
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/sums/purchases.h"
@@ -73,6 +75,26 @@ void correct_if_confirmed(const Sale& sale, const Party& buyer, std::size_t posi
     if (context.unix_us - refund.time_us < limits::message_delay_us) return;
     queue_messages(Notice::Kind::refund_corrected, sale, {{buyer.bidder, 0, -refund.units}},
                    context);
+}
+
+SeatsByBuyer seats_by_buyer(const Sale& sale, const AccountTable& accounts) {
+    SeatsByBuyer seats;
+    for (const Order& order : sale.ledger.orders) {
+        const AccountNumber buyer = accounts.holder_of(account_named(order.bidder));
+        if (buyer == 0 || order.is_void || order.is_held || !was_for_tickets(sale, order)) continue;
+        seats[buyer] += order.standing_seats();
+    }
+    return seats;
+}
+
+void confirm_changed_seats(const Sale& sale, SeatsByBuyer before, const BillingContext& context) {
+    for (const auto& [buyer, seats] : seats_by_buyer(sale, context.accounts))
+        before[buyer] -= seats;
+    std::vector<InvoiceMessage> messages;
+    for (const auto& [buyer, lost] : before) {
+        if (lost != 0) messages.push_back({name_of_account(buyer)});
+    }
+    queue_messages(Notice::Kind::ticket, sale, std::move(messages), context);
 }
 
 }  // namespace gavel::auction

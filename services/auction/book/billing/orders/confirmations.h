@@ -2,10 +2,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 
 #include "services/auction/book/billing/context.h"
 
-// Which purchases and refunds are confirmed to the buyer by mail.
+// Which purchases, refunds and other changes of her seats are confirmed to the buyer by mail.
 namespace gavel::auction {
 
 // Queues the one mail about a purchase, if it was paid at once, has a ticket, or has a gift that
@@ -22,5 +23,12 @@ void confirm_if_ticket_refund(const Sale& sale, Party& buyer, std::size_t positi
 // Queues a correction if the buyer was mailed about this entry of hers, which has been undone.
 void correct_if_confirmed(const Sale& sale, const Party& buyer, std::size_t position,
                           const BillingContext& context);
+
+// The standing seats that each holder has bought. It reads all orders.
+using SeatsByBuyer = std::map<AccountNumber, std::int64_t>;
+SeatsByBuyer seats_by_buyer(const Sale& sale, const AccountTable& accounts);
+
+// Queues one mail for each buyer whose number of seats differs from `before`.
+void confirm_changed_seats(const Sale& sale, SeatsByBuyer before, const BillingContext& context);
 
 }  // namespace gavel::auction

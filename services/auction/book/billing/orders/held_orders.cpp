@@ -56,7 +56,7 @@ bool can_revive(const Sale& sale, const std::vector<Order>& orders) {
     if (!std::ranges::all_of(orders, has_same_price)) return false;
     return mutated("late_orders_are_oversold") ||
            (!refusal_of_units(sale, orders, false) &&
-            sale.has_room_for(seats_of_orders(sale, orders)));
+            sale.has_room_for(seats_of_orders(sale, orders), account_named(orders.front().bidder)));
 }
 
 }  // namespace

@@ -55,14 +55,18 @@ bool exceeds_own_limit(const Sale& sale, const std::vector<Order>& orders, std::
     return on_credit > std::max<std::int64_t>(left, 0);
 }
 
-// An order that the desk enters is accepted even if the sale is not open, and is not subject to the
-// buyer's limit.
+// An order that the desk enters is accepted even if the item is not on sale, and is not subject to
+// the buyer's limit.
 std::optional<OutcomeCode> refusal_of_orderer(const Sale& sale, const std::vector<Order>& orders,
                                               const AccountTable& accounts) {
     const bool is_own = orders.front().by.empty();
     const auto is_offered = [&sale](const Order& order) {
         return sale.offers(sale.items.at(order.item).details);
     };
+    const auto is_too_late = [&sale](const Order& order) {
+        return sale.is_offer_over(sale.items.at(order.item).details, order.time_us);
+    };
+    if (is_own && std::ranges::any_of(orders, is_too_late)) return OutcomeCode::offer_over;
     if (is_own && !std::ranges::all_of(orders, is_offered)) {
         return sale.state == SaleState::paused ? OutcomeCode::sale_paused : OutcomeCode::sale_state;
     }
@@ -95,7 +99,8 @@ std::optional<OutcomeCode> refusal_of_further_seats(const Sale& sale, const Plac
         if (line.order != 0) of_buyer.push_back(sale.ledger.order(line.order));
     }
     if (is_plain_ticket_order(sale, wanted, of_buyer)) return std::nullopt;
-    if (!wanted.exceeds_capacity && !sale.has_room_for(seats) && !mutated("halls_are_oversold")) {
+    const bool has_room = sale.has_room_for(seats, account_named(orders.front().bidder));
+    if (!wanted.exceeds_capacity && !has_room && !mutated("halls_are_oversold")) {
         return OutcomeCode::over_capacity;
     }
     if (has_too_many_unpaid_seats(sale, orders, context.accounts, context.cards)) {
@@ -189,6 +194,7 @@ Outcome decide(Sale& sale, const PlaceOrder& wanted, const BillingContext& conte
         order.offsets_gifts = !wanted.further_lines.empty() &&
                               context.rules_version >= Command::rules_with_offset_gifts;
         orders.push_back(std::move(order));
+        sale.ledger.seat_index.add(static_cast<OrderId>(orders.size()), orders.back());
     }
     if (orders.back().bidder.empty()) {
         for (const OrderLine& line : wanted.lines()) ++sale.items.at(line.item).kept_orders;
@@ -198,7 +204,7 @@ Outcome decide(Sale& sale, const PlaceOrder& wanted, const BillingContext& conte
         for (OrderId id = first; id <= orders.size(); ++id) {
             charge_order(sale, id, wanted.shows_name, context);
         }
-        confirm_purchase(sale, first, 0, context);
+        if (!wanted.is_quiet) confirm_purchase(sale, first, 0, context);
     }
     return {.code = OutcomeCode::accepted, .affected = first};
 }
