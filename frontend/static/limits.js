@@ -33,6 +33,11 @@ export const PEOPLE_SHOWN = 500;
 export const PEOPLE_UPDATE_MS = 5_000;
 export const PADDLES_KEPT_MS = 60_000; // then a shown paddle is read again
 export const GUESTS_A_REQUEST = 1_000;
+export const CONTACTS_A_REQUEST = 50;
+export const PARTY_SIZE = 100;
+// The form proposes this length for an event. Without an end, tickets are offered for a day.
+export const USUAL_EVENT_SECONDS = 5 * 3_600;
+export const LONGEST_EVENT_SECONDS = 24 * 3_600;
 export const GUESTS_SEARCHED = 200; // a name that fits more people is never taken for one of them
 export const GUESTS_SHOWN = 200;
 export const GUEST_HINT_DELAY_MS = 120; // a fast typist's paddle takes one request

@@ -39,6 +39,22 @@ export function lacksLimit({ role, state, limit, has_sale_limit: isDecided }) {
 }
 
 /**
+ * False while a part of the cluster runs release 0.6, which refuses the fields for it.
+ * @param {Api.Sale} sale
+ */
+export function countsParties(sale) {
+  return sale.ends_at !== undefined;
+}
+
+/**
+ * True if a guest without a ticket counts only when she is marked as coming.
+ * @param {Api.Sale} sale
+ */
+export function marksComing(sale) {
+  return countsParties(sale) && Boolean(sale.ticket_count);
+}
+
+/**
  * Reads one page of the guest list.
  * @param {string} saleId
  * @param {Record<string, string | number>} parameters

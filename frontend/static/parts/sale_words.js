@@ -1,6 +1,8 @@
 // The name, the state and the address of a sale, as guests see them.
 
+import { serverClock } from '../connection/server_clock.js';
 import { formatEventTime, formatFullTime } from '../format/locale.js';
+import { LONGEST_EVENT_SECONDS } from '../limits.js';
 import { texts } from '../texts/texts.js';
 import { hashOf } from './router.js';
 
@@ -36,6 +38,22 @@ export function itemsTabOf({ appeal_count: appeals, ticket_count: tickets }) {
 export function whenAndWhere({ starts_at: start, place, time_zone: zone }, { profile }) {
   return [start && formatEventTime(start, zone ?? profile.time_zone ?? undefined), place]
     .filter(Boolean).join(' · ');
+}
+
+/**
+ * Whether the event is over for a ticket with this end of its offer. The server knows the time
+ * only if the organiser has entered one.
+ * @param {Sale} sale
+ * @param {number | null | undefined} until
+ */
+export function isEventOver({ starts_at: start, ends_at: end }, until) {
+  const guessed = start && !until ? start + LONGEST_EVENT_SECONDS : Infinity;
+  return serverClock.now() >= (end ?? guessed);
+}
+
+/** @param {Sale} sale */
+export function offersTickets(sale) {
+  return sale.sells_tickets === true && !isEventOver(sale, sale.tickets_until);
 }
 
 /** @param {{name: string, rehearsal?: boolean}} sale */

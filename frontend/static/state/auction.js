@@ -111,12 +111,6 @@ export function numberKey(number) {
     ? letters.toUpperCase() : `\0${String.fromCharCode(digits.length)}${digits}`));
 }
 
-// Without case, accents and invisible characters, so that "Tomas" finds "Tomás".
-export function searchable(words) {
-  return words.normalize('NFKD').replace(/[\p{M}\p{DI}]/gu, '').toLowerCase()
-    .replaceAll('ß', 'ss').replaceAll('ς', 'σ').normalize();
-}
-
 export function readBid(raw) {
   if (!Number.isFinite(raw?.amount)) throw new InvalidData('a bid without an amount');
   return {

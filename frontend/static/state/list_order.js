@@ -1,6 +1,7 @@
 // Searches and sorts lots.
 
-import { byNewest, countedBids, isOpen, lotNumberOf, numberKey, searchable } from './auction.js';
+import { searchable, spellingsOf } from '../format/search.js';
+import { byNewest, countedBids, isOpen, lotNumberOf, numberKey } from './auction.js';
 import { fieldsWhere } from './lot_fields.js';
 
 const SEARCHED = fieldsWhere(({ searched }) => searched);
@@ -40,7 +41,12 @@ export function inOrder(lots, sort) {
 // As in the server, each word is the lot's number or a part of its texts. The page also finds a
 // number after `#`, and a lot without a sale by its id.
 export function matcher(search) {
-  const words = searchable(search).trim().split(/\s+/);
+  const tests = spellingsOf(search).map(spellingMatcher);
+  return (lot) => tests.some((fits) => fits(lot));
+}
+
+function spellingMatcher(spelling) {
+  const words = spelling.trim().split(/\s+/);
   if (words[0] === '') return () => true;
   const plain = words.join(' ').replace(/^#(?=.)/, '');
   const wholeKeys = [words.join(' '), plain].map(numberKey);
@@ -55,8 +61,8 @@ export function matcher(search) {
 function searchedOf(lot) {
   if (!searchedByLot.has(lot)) {
     searchedByLot.set(lot, {
-      text: searchable(SEARCHED.map((name) => lot[name]).join(' ')),
-      key: numberKey(searchable(lotNumberOf(lot))),
+      text: spellingsOf(SEARCHED.map((name) => lot[name]).join(' ')).join(' '),
+      key: numberKey(spellingsOf(lotNumberOf(lot))[0]),
     });
   }
   return searchedByLot.get(lot);

@@ -1,10 +1,10 @@
 // Finds people by what the desk types, and formats their labels. A bare number is a paddle; an
 // account's number is written with "#".
 
+import { searchable, spellingsOf } from '../format/search.js';
 import { bytesOf, shortened } from '../format/text.js';
 import { PADDLE_BYTES, TEXT_SHOWN } from '../limits.js';
 import { texts } from '../texts/texts.js';
-import { searchable } from './auction.js';
 
 /**
  * An account, or with `number` null a bidder under a free name.
@@ -35,7 +35,7 @@ export function paddleProblem(paddle) {
 }
 
 /**
- * "O’Hart, Ann" has the words "ann" and "ohart".
+ * "O’Hart, Ann" has the words "ann" and "ohart". An import recognises an account by them.
  * @param {string} name
  */
 export function wordsOf(name) {
@@ -69,9 +69,10 @@ export function findPeople(people, typed) {
  */
 export function isSureMatch(person, typed) {
   const text = typed.trim();
-  const [word, ...more] = /^#|^\d+$|@/.test(text) ? [] : wordsOf(text);
+  const parts = partsOf(person.name ?? '');
+  const isPart = (/** @type {string[]} */ words) => words.length === 1 && parts.includes(words[0]);
   return exactSignsOf(text).some((fits) => fits(person))
-    || (more.length === 0 && partsOf(person.name ?? '').includes(word));
+    || (!/^#|^\d+$|@/.test(text) && spelledWordsOf(text).some(isPart));
 }
 
 /**
@@ -82,10 +83,10 @@ export function isSureMatch(person, typed) {
  */
 export function resembling(typed) {
   const signs = signsOf(typed.trim());
-  const part = searchable(typed.trim());
+  const parts = spellingsOf(typed.trim()).filter((part) => !/^\d+$/.test(part));
   return (person) => signs.some((fits) => fits(person))
-    || (!/^\d+$/.test(part)
-      && searchable(`${person.name ?? ''} ${person.email ?? ''}`).includes(part));
+    || spellingsOf(`${person.name ?? ''} ${person.email ?? ''}`)
+      .some((whole) => parts.some((part) => whole.includes(part)));
 }
 
 /**
@@ -108,12 +109,12 @@ function exactSignsOf(text) {
   if (text === '') return [];
   if (text.startsWith('#')) return [({ number }) => number === Number(text.slice(1))];
   const key = paddleKey(text);
-  const words = wordsOf(text);
+  const names = spelledWordsOf(text).filter(({ length }) => length > 1).map(String);
   return [
     ({ number, name, paddle = String(number ?? name), other_paddles: others }) => (
       [paddle, ...others ?? []].some((one) => one !== null && paddleKey(one) === key)),
     ({ email }) => email?.toLowerCase() === searchable(text),
-    ({ name }) => words.length > 1 && String(wordsOf(name ?? '')) === String(words),
+    ({ name }) => spelledWordsOf(name ?? '').some((words) => names.includes(String(words))),
   ];
 }
 
@@ -124,13 +125,21 @@ function exactSignsOf(text) {
 function signsOf(text) {
   // A number matches only a whole paddle: 1 finds neither paddle 12 nor a guest named "Table 1".
   if (/^#|^\d*$/.test(text)) return exactSignsOf(text);
-  const words = wordsOf(text);
+  const spellings = spelledWordsOf(text).filter(({ length }) => length > 0);
   const part = searchable(text);
   return [
     ...exactSignsOf(text),
-    ({ name }) => words.length > 0 && beginWordsOf(name ?? '', words),
+    ({ name }) => spellings.some((words) => beginWordsOf(name ?? '', words)),
     ({ email }) => /[@.]/.test(part) && (email ?? '').toLowerCase().includes(part),
   ];
+}
+
+/**
+ * The words of each spelling.
+ * @param {string} name
+ */
+function spelledWordsOf(name) {
+  return spellingsOf(name).map(wordsOf);
 }
 
 /**
@@ -138,7 +147,7 @@ function signsOf(text) {
  * @param {string} name
  */
 function partsOf(name) {
-  return [...wordsOf(name), ...searchable(name).split(/[^\p{L}\p{N}]+/u)];
+  return [name, name.replace(/[^\p{L}\p{M}\p{N}]|ʼ/gu, ' ')].flatMap(spelledWordsOf).flat();
 }
 
 /**

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 
 import { schemas } from '../harness/api_document.mjs';
 import { textsOf } from '../harness/texts.mjs'; // before the page's modules
+import { PLAIN_LETTERS, SPELLED_LETTERS } from '../../../frontend/static/format/search.js';
 import { gridOf } from '../../../frontend/static/format/sheets/columns.js';
 import * as limits from '../../../frontend/static/limits.js';
 import { FIELD_WORDS, REASON_WORDS } from '../../../frontend/static/parts/correction_words.js';
@@ -34,6 +35,13 @@ function serverLimit(name) {
   const [, product] = new RegExp(`\\b${name} =([\\d'L*\\s]+);`).exec(HEADERS) ?? assert.fail(name);
   return product.replace(/['L]/g, '').split('*').reduce((all, factor) => all * Number(factor), 1);
 }
+
+test('a search replaces the letters that the server replaces', async () => {
+  const source = await read('services/contract/search.cpp');
+  const tableOf = (name) => JSON.parse(new RegExp(`${name} =\\s*(".*");`).exec(source)[1]);
+  assert.deepEqual([PLAIN_LETTERS, SPELLED_LETTERS],
+    ['plain_letters', 'spelled_letters'].map(tableOf));
+});
 
 test('the list of fields has those of a new lot, with their lengths', () => {
   const { properties } = schemas.NewAuction;
@@ -93,6 +101,8 @@ test('the limits of entries are those of the server', () => {
     PADDLE_BYTES: 'max_paddle_bytes',
     BIDDER_BYTES: 'max_bidder_bytes',
     CARDS_AT_ONCE: 'max_new_accounts',
+    CONTACTS_A_REQUEST: 'max_changed_contacts',
+    PARTY_SIZE: 'max_party_size',
     DURATION_MAX_SECONDS: 'max_duration_seconds',
     FEE_TIERS: 'max_fee_tiers',
     GUESTS_OF_POSTER: 'max_link_uses',

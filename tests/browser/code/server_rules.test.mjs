@@ -69,7 +69,7 @@ async function rename(dashboard, from, to) {
 test('a search in the page finds the lots that the server finds', async () => {
   const names = [
     'Straße', 'Tomás', 'ΟΔΟΣΤΡΩΜΑ', 'ﬁne ＷＩＮＥ', 'Tee\u00adkanne', 'İzmir', '한국',
-    'two\nlines', '5 m²',
+    'two\nlines', '5 m²', "Children's", 'Søren Müller', 'Mueller', 'Ko\u0308ln', '“Red” 1–2',
   ];
   const sale = await saleWith([
     ...numbered(), ...[
@@ -81,6 +81,7 @@ test('a search in the page finds the lots that the server finds', async () => {
     ...names, ...TEXT_FIELDS.map((name) => `IN${name}`), ...NUMBERS.filter((one) => one !== '#7'),
     'strasse', 'tomas', 'οδος', 'wine fine', 'teekanne', 'izmir', '하', 'm2', 'twolines', '7', 'a1',
     '012a', 'vase 12a', ' los  12/A ', 'vase missing', '#', '\u200b',
+    'children’s', 'soren', 'soeren mueller', 'Müller', 'koeln', '"red" 1-2',
   ]) {
     assert.deepEqual(numbersOf(lots.filter(matcher(q))), numbersOf(await lotsOf(sale, q)), q);
   }

@@ -109,7 +109,7 @@ test('totals and headings are no guests', async () => {
   await expectGuests('Name,Limit\nIda,20\nLiv,30\nEverybody,50',
     ['Ida 20', 'Liv 30', 'Everybody 50?']);
   await expectGuests('Name,Limit\nTable 1,\nIda,20\nLiv,\nAda Sum,5\nTotal,25\nTotal guests,3',
-    ['skipped', 'Ida 20', 'Liv', 'Ada Sum 5?', 'skipped', 'skipped']);
+    ['skipped', 'Ida 20', 'Liv?', 'Ada Sum 5?', 'skipped', 'skipped']);
   await expectGuests('Karte;Name;Limit\nSponsoren;;\n1;Ida;20\nSumme;;20',
     ['skipped', '1 Ida 20', 'skipped']);
 });
@@ -210,24 +210,79 @@ test('a placeholder needs consent, and a ditto repeats the cell above', async ()
     'Ida Voss|Kade 7|3', 'Tom Ditto|Kade 7|3');
 });
 
-test('a guest who is not coming needs consent', async () => {
-  for (const [header, yes, ...noes] of [
-    ['Attendee Status', 'Checked In', 'Not Attending', 'Refunded', 'canceled'],
-    ['RSVP', 'Joyfully accepts', 'Regretfully declines', 'N', 'Out of town'],
-    ['Will you attend?', 'Yes, gladly', 'Sorry, can’t make it', 'No, thanks'],
-    ['Response', 'No reply', 'Declined'], ['Confirmed', '1', '0'], ['Coming', 'x', ''],
-    ['Cancelled at', '', '2031-01-02'], ['Abgesagt', 'nein', 'x'],
-    ['Zusage/Absage', 'ja', 'nein'], ['Rückmeldung', 'kommt', 'kommt nicht', 'nimmt nicht teil'],
-    ['Réponse', 'Présente', 'Je ne pourrai pas venir', 'Absent'], ['Statut', 'Validé', 'Remboursé'],
-    ['Asistencia', 'Sí', 'No asistirá', 'No'], ['Stato', 'Confermato', 'Annullato', 'Non viene'],
-    ['Order status', 'wc-completed', 'wc-failed', 'abgelaufen', 'Waitlisted'],
-    ['Ci sarai?', 'Sì', 'No'],
-    ['Aanwezig', 'ja', 'nee', 'afgemeld'], ['Notes', 'not cancelled', 'cannot come this year'],
+test('the user says which answers mean yes, unless all are a plain yes or no', async () => {
+  const listOf = (header, cells) => [`Name;Paddle;${header}`,
+    ...cells.map((cell, i) => `Ida ${'ABCD'[i]};${i + 1};${cell}`)].join('\n');
+  const onlyFirst = (cells) => cells.map((_, i) => `${i + 1} Ida ${'ABCD'[i]}${i > 0 ? '?' : ''}`);
+  for (const [header, ...cells] of [
+    ['RSVP', 'Attending', 'No longer attending', 'Would love to, but away', 'Not accepted'],
+    ['Attendee Status', 'Checked In', 'Not Attending', 'Refunded'],
+    ['Will you attend?', 'Yes, gladly', 'Maybe'], ['Rückmeldung', 'kommt', 'kommt nicht'],
+    ['Order status', 'wc-completed', 'wc-failed'], ['Kto', 'Będę', 'Declined'],
   ]) {
-    const lines = [yes, ...noes].map((cell, i) => `Ida ${'ABCD'[i]};${i + 1};${cell}`);
-    await expectGuests(`Name;Paddle;${header}\n${lines.join('\n')}`,
-      ['1 Ida A', ...noes.map((_, i) => `${i + 2} Ida ${'BCD'[i]}?`)]);
+    const { tickings, rows } = await guestsIn(listOf(header, cells));
+    assert.deepEqual(tickings.map(({ choices }) => choices.map(({ text }) => text)), [cells]);
+    assert.ok(rows.every(({ needsConsent }) => needsConsent), header);
+    await expectGuests(listOf(header, cells), onlyFirst(cells),
+      { ticked: { 'column 2': [cells[0]] } });
   }
+  for (const [header, ...cells] of [
+    ['Confirmed', '1', '0'], ['Coming', 'x', ''], ['Cancelled at', '', '2031-01-02'],
+    ['Abgesagt', 'nein', 'x'], ['Zusage/Absage', 'ja', 'nein'], ['Ci sarai?', 'Sì', 'No'],
+    ['Notes', 'not cancelled', 'cannot come this year'],
+  ]) {
+    assert.deepEqual((await guestsIn(listOf(header, cells))).tickings, [], header);
+    await expectGuests(listOf(header, cells), onlyFirst(cells));
+  }
+  await expectGuests('Name,RSVP\nIda,Yes\nLiv,Maybe', ['Ida', 'Liv?']);
+});
+
+test('of two columns with answers, the user chooses the one that counts', async () => {
+  const text = 'Name,Gala RSVP,Drinks RSVP\nAnn,Accepts,Accepts\nBob,Accepts,Declines\n'
+    + 'Eva,Declines,Declines';
+  assert.deepEqual(asked(await guestsIn(text)), ['Gala RSVP attendance', 'Drinks RSVP attendance']);
+  await expectGuests(text, ['Ann', 'Bob', 'Eva?'],
+    { chosen: ['name', 'attendance', null], ticked: { 'column 1': ['Accepts'] } });
+});
+
+test('a guest whose answers differ needs consent', async () => {
+  const { rows } = await guestsIn('Name,Email,Will you attend?\nAnn,a@example.org,Yes\n'
+    + 'Bob,b@example.org,Yes\nAnn,a@example.org,No\nBob,other@example.org,No');
+  assert.deepEqual(rows.slice(0, 2).map((row) => [row.needsConsent, ...row.words()]),
+    [[true, 'Line 4 has another answer for this name.'], [false]]);
+});
+
+test('a line of another shape is a heading or needs consent', async () => {
+  const listOf = (first, second) => `Name,Email\n${first},\nAnn,a@example.org\nBob,b@example.org\n`
+    + `${second},\nEva,e@example.org`;
+  const [ann, bob, eva] = ['Ann a', 'Bob b', 'Eva e'].map((one) => `${one}@example.org`);
+  await expectGuests(listOf('Board members', 'Waiting list'),
+    ['Board members?', ann, bob, 'skipped', `${eva}?`]);
+  await expectGuests(listOf('Rada', 'Rezerwa'), ['Rada?', ann, bob, 'Rezerwa?', `${eva}?`]);
+  await expectGuests(listOf('Rada:', 'Inni:'), ['skipped', ann, bob, 'skipped', eva],
+    { ticked: { headings: ['Rada:', 'Inni:'] } });
+  await expectGuests('Name,Email\nAnn,a@example.org\nTom,\nBob,b@example.org', [ann, 'Tom?', bob]);
+  await expectGuests('Name\nAnn Reed\nSPONSORS\nBob Hale\nClass of 1990\nEva Lind',
+    ['Ann Reed', 'SPONSORS?', 'Bob Hale', 'Class of 1990?', 'Eva Lind']);
+});
+
+test('a heading gives its table to the guests below it, and the preview shows that', async () => {
+  const { rows } = await guestsOfSaleIn('Guest\nTable 1\nAnn Reed\nBob Hale\nTable 2a Head table\n'
+    + 'Cora Abel\nTable 3\nDan Birk\nTop table\nEva Lind');
+  assert.deepEqual(rows.filter(({ state, needsConsent }) => state === 'new' && !needsConsent)
+    .map(({ fields, cells }) => [fields.table, cells()[4]]),
+  [['1', '1'], ['1', '1'], ['2a', '2a'], ['3', '3'], [undefined, '']]);
+});
+
+test('a party has its size, and with tickets a yes marks it as coming', async () => {
+  const text = 'Name,Number of guests,RSVP\nAnn,8,yes\nBob,2,\nCy,0,yes\nDee,1,no';
+  const outcomes = async (sale) => outcomesOf(await guestsOfSaleIn(text, { sale }),
+    ({ fields }) => `${fields.party_size} ${fields.coming ?? false}`);
+  assert.deepEqual(await outcomes({}), ['8 false', '2 false', 'undefined false?', '1 false?']);
+  assert.deepEqual((await outcomes({ ticket_count: 1 })).slice(0, 2), ['8 true', '2 false']);
+});
+
+test('a remark or a heading that says no needs consent', async () => {
   await expectGuests('Name,Paid,Checked in,Photo consent,Partner coming\nIda,no,no,declined,no',
     ['Ida']);
   await expectGuests('Name,Limit\nIda (cancelled),5\nLiv,6\nDeclined,\nTom,7',
@@ -237,7 +292,8 @@ test('a guest who is not coming needs consent', async () => {
 test('a cancelled line takes nothing from a guest who is coming', async () => {
   await expectGuests('Name,Email,Status\nIda,i@example.org,Refunded\nIda,i@example.org,Paid\n'
     + 'Jon,v@example.org,Refunded\nLiv,v@example.org,Paid',
-  ['wrong', 'Ida i@example.org', 'Jon?', 'Liv v@example.org']);
+  ['wrong', 'Ida i@example.org?', 'Jon?', 'Liv v@example.org'],
+  { ticked: { 'column 2': ['Paid'] } });
 });
 
 test('the cells show what a column with an unknown header holds', async () => {
@@ -257,8 +313,8 @@ test('the cells show what a column with an unknown header holds', async () => {
   ]) assert.deepEqual(asked(await guestsOfSaleIn(text)), [`Kto ${field}`, 'Kto null'], text);
   assert.deepEqual(asked(await guestsIn('Name,Spouse email\nIda Voss,t@example.org')),
     ['Spouse email email', 'Spouse email null']);
-  assert.deepEqual(asked(await guestsIn('Name,Parent email,Seats\nIda Voss,t@example.org,0')),
-    ['Parent email email', 'Parent email null', 'Seats attendance', 'Seats null']);
+  assert.deepEqual(asked(await guestsIn('Name,Parent email\nIda Voss,t@example.org')),
+    ['Parent email email', 'Parent email null']);
 });
 
 test('a table loses the word that pages and mails put before it', async () => {

@@ -21,7 +21,7 @@ export const lotsCalled = (...pairs) => pairs.map(([number, name], i) => ({
 const LOTS = lotsCalled(['1', 'Harp'], ['2', 'Oak stool'], ['2B', 'Kite']);
 const MODEL = { identity: { isOpenMode: false }, house: {}, sales: { all: [] } };
 
-async function planOf(kind, sheet, { accounts, lots = LOTS, chosen = [], hasNames }) {
+async function planOf(kind, sheet, { accounts, lots = LOTS, chosen = [], hasNames, ticked }) {
   const guests = accounts.map(({ number, ...one }) => ({ ...one, account: number, listed: false }));
   const fetch = mock.method(globalThis, 'fetch', async () => (
     new Response(JSON.stringify({ accounts, guests, auctions: lots, next: null }))));
@@ -29,14 +29,15 @@ async function planOf(kind, sheet, { accounts, lots = LOTS, chosen = [], hasName
   fetch.mock.restore();
   const read = typeof sheet === 'string' ? readCsv(sheet, Infinity, nameTest(kind.fields)) : sheet;
   const { grid, doubts } = gridOf(read, kind, new Map(chosen.entries()), hasNames);
-  return { grid, doubts, ...kind.plan(grid, {}) };
+  return { grid, doubts, ...kind.plan(grid, { ticked }) };
 }
 
 export const guestsIn = (sheet, options) => (
   planOf(new GuestImport(MODEL, { read: () => null }), sheet, { accounts: [], ...options }));
 
 export const guestsOfSaleIn = (sheet, options) => planOf(
-  new GuestImport(MODEL, { read: () => null }, () => {}, () => ({ id: '1', currency: 'EUR' })),
+  new GuestImport(MODEL, { read: () => null }, () => {},
+    () => ({ id: '1', currency: 'EUR', ends_at: null, ...options?.sale })),
   sheet, { accounts: [], ...options });
 
 export const bidsIn = (sheet, options) => (

@@ -45,6 +45,13 @@ test('a specific name beats a general one wherever it stands', () => {
   expectLots('Nr.;Titel;Mindestgebot\n4;Truhe;180', [lot('Truhe', 180, { lot_number: '4' })]);
 });
 
+test('ids that are too long for lot numbers are not used, and an artist joins the title', () => {
+  expectLots('lot_id,artist,title,starting_bid\n'
+    + '0b6f3c52-11aa-4c1e-9d20-5e7a00000001,Ida Voss,Untitled,200\n'
+    + '0b6f3c52-11aa-4c1e-9d20-5e7a00000002,Paz Rey,A view by Paz Rey,450',
+  [lot('Ida Voss: Untitled', 200), lot('A view by Paz Rey', 450)]);
+});
+
 test('the names of the columns show the separator', () => {
   expectLots('Fair, 2031\nTitle|Price\nHarp|1,200.50', [lot('Harp', 1200.5)]);
   expectLots('Title,Price,Details\nA,1,x; y\nB,2,z; w',

@@ -1,5 +1,6 @@
 // Benchmark: an operator imports a large catalogue into a sale, as CSV and as a workbook, and
-// chooses files above the limits. The server has accounts and its default quotas.
+// chooses files above the limits. Then she imports 1,000 guests. The server has accounts and its
+// default quotas.
 //
 //   node import_speed.mjs [ROWS]
 
@@ -97,5 +98,18 @@ async function measure() {
       ['that workbook with a false size', hugeWorkbook(40e6), 'workbook is too large'],
     ] : []) await note(`refusal of ${what}`, 1_000, await choosing('large', file), words);
   }
+
+  const { sale } = await operator.request('POST', '/api/sales', { name: 'Gala', currency: 'EUR' });
+  await dashboard.go(`#/operators/sales/${sale.id}/guest_import`);
+  await page.reload();
+  const guests = Array.from({ length: 1_000 }, (_, i) => (
+    `${101 + i},Guest Number${i},guest${i}@example.org,${1 + (i % 120)},${i} Elm Road`));
+  await note('preview of 1,000 guests', 3_000,
+    await choosing('guests.csv', ['Paddle,Name,Email,Table,Address', ...guests].join('\n')),
+    'New: 1,000');
+  const statuses = await note('import of 1,000 guests', 15_000,
+    () => form.locator('.button-primary').click(), ' guests are saved.');
+  assert.equal(statuses.at(-1), '1,000 of 1,000 guests are saved.');
+  assert.ok(statuses.includes('500 of 1,000…'), 'it shows its progress');
   assert.deepEqual(dashboard.problems, []);
 }

@@ -20,6 +20,7 @@ import { FORMULA } from '../csv.js';
  * @property {(string | number)[]} cells only a workbook has numbers
  * @property {boolean} [hasOpenQuote]
  * @property {boolean} [isHidden]
+ * @property {boolean} [isEntry] its format has no headings between the entries
  * @property {Record<number, Look>} [looks] by column
  */
 

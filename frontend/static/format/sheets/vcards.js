@@ -67,6 +67,7 @@ export function readVcards(text, most) {
   const cards = text.replace(/\r\n?/g, '\n').replace(/\n[ \t]/g, '')
     .split(/BEGIN:VCARD$/im, most + 2).slice(1);
   const lines = [Object.values(COLUMNS).flat(), ...cards.map(cellsOf)]
-    .map((cells, number) => ({ number, cells })).filter(({ cells }) => cells.some(Boolean));
+    .map((cells, number) => ({ number, cells, isEntry: true }))
+    .filter(({ cells }) => cells.some(Boolean));
   return { name: '', lines };
 }

@@ -33,6 +33,11 @@ export function expectedOf(party, seats = validSeats(party)) {
 }
 
 /** @param {Group} group */
+export function sizeOf({ party, seats }) {
+  return seats.length || (party.party_size ?? 1);
+}
+
+/** @param {Group} group */
 export function hasArrived({ party, seats }) {
   return seats.length === 0 ? party.checked_in : seats.every(({ arrived }) => arrived);
 }
@@ -81,7 +86,7 @@ async function mayEnter(sale, group) {
   const { party } = group;
   const name = partyName(party);
   if (hasArrived(group)) return askAnyway(texts.door.usedTitle, texts.door.used({ name }));
-  if (validSeats(party).length > 0 || party.account === null) return true;
+  if (validSeats(party).length > 0 || party.account === null || party.coming) return true;
   if (party.seats.length > 0) {
     return askAnyway(texts.door.returned, texts.door.wereReturned({ name }));
   }
@@ -110,7 +115,7 @@ export async function admit(sale, group, { limit }, onRetry, record = recordArri
   const name = group.seats.find((seat) => seat.name)?.name
     ?? (group.seats.length === 0 || group.seats[0].own ? partyName(party)
       : texts.door.guestOf({ name: partyName(party) }));
-  const others = group.seats.length - 1;
+  const others = sizeOf(group) - 1;
   const who = others > 0 ? texts.door.andOthers({ name, count: others }) : name;
   const words = [texts.door.admitted({ who }), paddle && texts.door.paddle({ paddle }),
     party.table && texts.door.table({ table: party.table }),

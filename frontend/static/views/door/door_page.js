@@ -1,7 +1,7 @@
 // The screen at the entrance. A clerk types a name or scans a ticket, and Enter admits the party.
 
 import { readParty, recordArrival } from '../../connection/door.js';
-import { readGuest } from '../../connection/guests.js';
+import { changeGuests, readGuest } from '../../connection/guests.js';
 import { RequestError } from '../../connection/requests.js';
 import { formatWhole } from '../../format/locale.js';
 import { button } from '../../parts/button.js';
@@ -11,7 +11,7 @@ import { redirect, replaceHash } from '../../parts/router.js';
 import { resembling } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
-import { keyOfParty, validSeats } from '../guest_fields/parties.js';
+import { keyOfParty, peopleOf, validSeats } from '../guest_fields/parties.js';
 import { cardsOf } from '../printing/cards_page.js';
 import { PrintPanel } from '../printing/print_panel.js';
 import { SlipLinks } from '../printing/slip_links.js';
@@ -134,9 +134,10 @@ export class DoorPage {
     this.#card.show(party);
     if (party !== null) this.#keepSlipsOf(keyOfParty(party));
     if (counts === undefined) return;
-    setText(this.#arrived, formatWhole(counts.arrived));
-    setText(this.#expected, texts.door.ofExpected({ count: counts.expected }));
-    this.#bar.style.width = `${100 * counts.arrived / Math.max(1, counts.expected)}%`;
+    const { coming, here } = peopleOf(counts);
+    setText(this.#arrived, formatWhole(here));
+    setText(this.#expected, texts.door.ofExpected({ count: coming }));
+    this.#bar.style.width = `${100 * here / Math.max(1, coming)}%`;
   }
 
   /**
@@ -227,7 +228,7 @@ export class DoorPage {
     this.#do(async (sale, onRetry) => {
       const walkIn = await askForWalkIn(this.#model, sale, name);
       if (walkIn === null) return '';
-      const { account, orders } = walkIn;
+      const { account, orders, owesTicket } = walkIn;
       // If the check-in is cancelled or fails, her card stays for another attempt.
       this.#search.reset(sale.id, String(account));
       const party = await readParty(sale.id, account);
@@ -235,7 +236,9 @@ export class DoorPage {
       const seats = validSeats(party).filter((seat) => orders.includes(seat.order_id));
       if (seats.length === 0 && validSeats(party).length > 0) return texts.door.nobodyChosen;
       const group = { party, seats, isWalkIn: true };
-      const words = await this.#admit(sale, group, this.#search.current, onRetry);
+      const words = await this.#admit(sale, group, this.#search.current, onRetry).finally(() => (
+        owesTicket && party.email
+        && changeGuests(sale.id, [{ account, send_ticket: true }], onRetry)));
       await this.#addSlip(sale, party, account);
       return words ?? '';
     });

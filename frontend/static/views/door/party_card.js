@@ -7,7 +7,7 @@ import { texts } from '../../texts/staff_texts.js';
 import {
   keyOfParty, lacksTicket, mark, partyName, SEAT_STATES, validSeats,
 } from '../guest_fields/parties.js';
-import { expectedOf, hasArrived } from './check_in.js';
+import { expectedOf, hasArrived, sizeOf } from './check_in.js';
 
 /** @typedef {import('./check_in.js').Group} Group */
 /**
@@ -87,7 +87,7 @@ export class PartyCard {
     const name = partyName(party);
     const seats = validSeats(party);
     this.#head.replaceChildren(paddleSign(party.paddle), element('div', { className: 'data' },
-      element('h3', {}, seats.length > 1 ? texts.door.partyOf({ name }) : name),
+      element('h3', {}, sizeOf({ party, seats }) > 1 ? texts.door.partyOf({ name }) : name),
       [party.table && `${texts.guests.table} ${party.table}`, party.email]
         .filter(Boolean).join(' · ')), marksOf(this.#listener.sale(), party));
     const returned = party.seats.filter(({ state }) => state === 'returned');
@@ -99,7 +99,7 @@ export class PartyCard {
     const { group } = this;
     this.#admit.disabled = group === null;
     setText(this.#admit, group && hasArrived(group) ? texts.door.checkInAgain
-      : texts.door.checkIn({ count: group === null ? 0 : Math.max(1, group.seats.length) }));
+      : texts.door.checkIn({ count: group === null ? 0 : sizeOf(group) }));
     this.#toggle.hidden = seats.filter(({ arrived }) => !arrived).length < 3;
     setText(this.#toggle, this.#absent.size > 0 ? texts.guests.chooseAll : texts.guests.chooseNone);
   }

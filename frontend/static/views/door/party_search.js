@@ -55,11 +55,12 @@ async function find(saleId, { text, chosen = '' }) {
 }
 
 /**
- * The buyer and the people on her seats.
+ * The buyer, also under the names of her merged accounts, and the people on her seats.
  * @param {Api.DoorParty} party
  */
 function peopleOf(party) {
-  return [party, ...party.seats].map(({ account, name, paddle }, i) => (
+  const merged = (party.other_names ?? []).map((name) => ({ ...party, name }));
+  return [party, ...merged, ...party.seats].map(({ account, name, paddle }, i) => (
     { number: account, name, paddle: paddle ?? null, email: i === 0 ? party.email : null, party }));
 }
 

@@ -6,6 +6,7 @@ import { changeGuests, createAccount, nameAccount } from '../../connection/guest
 import { readItems } from '../../connection/items.js';
 import { isRefusal } from '../../connection/requests.js';
 import { explained } from '../../connection/staff_requests.js';
+import { mailsTickets } from '../../connection/ticket_mails.js';
 import { salePath, write } from '../../connection/writes.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { BIDDER_BYTES } from '../../limits.js';
@@ -15,6 +16,7 @@ import { askAndSend } from '../../parts/form_dialog.js';
 import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/staff_texts.js';
 import { EmailFields } from '../guest_fields/email_fields.js';
+import { peopleOf } from '../guest_fields/parties.js';
 import { isTicket } from '../items/item_progress.js';
 import { QuantityField } from '../items/quantity_field.js';
 import { askForKnownAccount } from './known_account.js';
@@ -22,7 +24,11 @@ import { askAnyway } from './questions.js';
 
 /** @typedef {{item: Api.Item, quantity: number}} Line */
 /** @typedef {{name: string, lines: Line[]}} Entries */
-/** @typedef {{account: number, orders: string[]}} Saved her party, and the ids of new orders */
+/**
+ * Her party, and the ids of new orders. owesTicket: the caller must send her the ticket once she
+ * has paid, or has chosen to pay later.
+ * @typedef {{account: number, orders: string[], owesTicket?: boolean}} Saved
+ */
 
 /**
  * Resolves with null if the user cancels. Throws a RequestError.
@@ -84,8 +90,7 @@ class WalkIn {
       const known = await askForKnownAccount(this.#sale, { name, email: this.#email.firstAddress });
       if (known === null) return null;
       if (known.host) return { account: known.host, orders: [] };
-      const isCounted = known.guest?.listed && lines.length === 0;
-      if (!isCounted && !await this.#hasRoom(lines)) return null;
+      if (!await this.#hasRoom(lines, known.guest)) return null;
       this.#account = known.guest ?? await createAccount(0, onRetry);
     }
     const { number, name: knownName, email: knownEmail } = this.#account;
@@ -97,15 +102,19 @@ class WalkIn {
   }
 
   /**
-   * The server compares only seats with the capacity, but guests without tickets need room too.
+   * The server's capacity leaves out those who were let in without a ticket, but they need room.
    * @param {Line[]} lines
+   * @param {{number: number} | undefined} known her account, if she has one
    */
-  async #hasRoom(lines) {
+  async #hasRoom(lines, known) {
     const { id, capacity } = this.#sale;
     if (!capacity) return true;
-    const { counts } = await readDoor(id, { limit: '1' });
+    const { counts, parties } = await readDoor(id,
+      known ? { party: String(known.number) } : { limit: '1' });
+    const counted = (known && parties[0]?.coming_without_seat) ?? 0;
     const seats = lines.reduce((sum, { item, quantity }) => sum + quantity * (item.seats ?? 1), 0);
-    return counts.expected + Math.max(1, seats) <= capacity || this.#mayExceed();
+    const more = Math.max(1, seats) - counted;
+    return more <= 0 || peopleOf(counts).coming + more <= capacity || this.#mayExceed();
   }
 
   async #mayExceed() {
@@ -120,13 +129,14 @@ class WalkIn {
    * @returns {Promise<Saved | null>}
    */
   async #buy(account, lines, onRetry) {
+    const owesTicket = mailsTickets(this.#sale);
     try {
       /** @type {{answer: Api.Purchase}} */
       const { answer } = await explained(write('POST', `${salePath(this.#sale.id)}/purchases`, {
-        bidder: `#${account}`, over_capacity: this.#exceeds,
+        bidder: `#${account}`, over_capacity: this.#exceeds, ...owesTicket && { notify: false },
         lines: lines.map(({ item, quantity }) => ({ item_id: item.id, quantity })),
       }, onRetry));
-      return { account, orders: answer.orders.map(({ id }) => id) };
+      return { account, orders: answer.orders.map(({ id }) => id), owesTicket };
     } catch (error) {
       const isFull = isRefusal(error, 'over_capacity');
       if (!isFull || this.#exceeds) throw error;

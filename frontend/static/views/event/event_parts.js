@@ -5,7 +5,7 @@ import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { isLink, outsideLink, Story } from '../../parts/paragraphs.js';
 import { Picture, pictureOf } from '../../parts/picture.js';
-import { saleHashOf, saleNameOf, whenAndWhere } from '../../parts/sale_words.js';
+import { offersTickets, saleHashOf, saleNameOf, whenAndWhere } from '../../parts/sale_words.js';
 import { isForCharity } from '../../state/sales.js';
 import { texts } from '../../texts/texts.js';
 
@@ -50,7 +50,7 @@ export class EventIntro {
     setText(this.#facts, whenAndWhere(sale, this.#house));
     this.#drawProgress(sale);
     const isOver = sale.state === 'CLOSED';
-    this.#tickets.hidden = !sale.sells_tickets;
+    this.#tickets.hidden = !offersTickets(sale);
     this.#give.hidden = isOver ? !sale.takes_gifts_after_close : !sale.appeal_count;
     this.#actions.hidden = this.#tickets.hidden && this.#give.hidden;
     this.#tickets.className = 'button button-primary';
@@ -90,7 +90,7 @@ export class EventIntro {
 /** @param {Api.Sale} sale */
 function offerWords(sale) {
   if (sale.state === 'CLOSED') return sale.takes_gifts_after_close ? texts.items.stillOpen : '';
-  return sale.ticket_count && !sale.sells_tickets ? texts.tickets.notOnSale : '';
+  return sale.ticket_count && !offersTickets(sale) ? texts.tickets.notOnSale : '';
 }
 
 export class SponsorList {

@@ -2,6 +2,7 @@
 // corrects one that the desk has entered. After a merge, each of the guest's addresses has a field.
 
 import { assertRequestError, read, reworded } from '../../connection/requests.js';
+import { sendTicketsAgain } from '../../connection/ticket_mails.js';
 import { write } from '../../connection/writes.js';
 import { confirm } from '../../parts/confirmation.js';
 import { textInput } from '../../parts/controls.js';
@@ -23,6 +24,8 @@ export class EmailFields {
   #main = { field: emailField(texts.guests.emailHint), saved: '' };
   /** @type {Address[]} those of merged accounts, which only sign in */
   #others = [];
+  #hasAccount;
+  #owesTickets = false;
 
   root = element('div', { className: 'email-fields' }, this.#main.field.root);
 
@@ -32,6 +35,7 @@ export class EmailFields {
    */
   constructor(identity, guest) {
     this.#isOperator = identity.isOperator;
+    this.#hasAccount = guest !== null;
     this.#main.field.control.autocomplete = 'off'; // the browser would offer the user's own
     if (guest === null || !guest.email) return;
     this.#show(this.#main, guest);
@@ -81,7 +85,8 @@ export class EmailFields {
   }
 
   /**
-   * Throws a RequestError, also if another desk has changed the address meanwhile.
+   * Her tickets follow to a new address. Throws a RequestError, also if another desk has changed
+   * the address meanwhile.
    * @param {number} account
    * @param {OnRetry} onRetry
    */
@@ -91,7 +96,10 @@ export class EmailFields {
       await write('PUT', `api/accounts/${address.number ?? account}/email`,
         { email, replaces: address.saved || null }, onRetry).catch(explainRefusal);
       address.saved = email;
+      this.#owesTickets ||= this.#hasAccount && address === this.#main;
     }
+    if (this.#owesTickets) await sendTicketsAgain(account, onRetry);
+    this.#owesTickets = false;
   }
 
   /**

@@ -7,6 +7,14 @@ export const SEAT_STATES = {
   paid: texts.door.paid, unpaid: texts.door.unpaid, returned: texts.door.returned,
 };
 
+/**
+ * A node of release 0.6 has only the counts that include invited guests.
+ * @param {Partial<Api.DoorCounts>} counts
+ */
+export function peopleOf({ expected = 0, arrived = 0, coming = expected, here = arrived }) {
+  return { coming, here };
+}
+
 /** @param {Api.DoorParty} party */
 export function partyName({ account, name, email, seats }) {
   // A buyer without a name may have been erased, so "No name yet" would mislead.
@@ -15,12 +23,13 @@ export function partyName({ account, name, email, seats }) {
 }
 
 /**
- * True if the sale has tickets, and this party has never had one.
+ * True if the sale has tickets, and this party has never had one. A guest whom the desk has marked
+ * as coming needs none.
  * @param {Api.Sale | null} sale
  * @param {Api.DoorParty} party
  */
-export function lacksTicket(sale, { seats }) {
-  return sale?.seats_taken !== undefined && seats.length === 0;
+export function lacksTicket(sale, { seats, coming }) {
+  return sale?.seats_taken !== undefined && seats.length === 0 && !coming;
 }
 
 /**

@@ -1,6 +1,8 @@
 // What the desk can do with many guests at once.
 
-import { changeGuests, lacksLimit, readGuests, removeGuest } from '../../connection/guests.js';
+import {
+  changeGuests, lacksLimit, marksComing, readGuests, removeGuest,
+} from '../../connection/guests.js';
 import { formatWhole } from '../../format/locale.js';
 import { select, textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
@@ -22,6 +24,7 @@ export function askToChange(model, sale, guests) {
   const what = new Field(texts.staff.what, select('what', {
     limit: texts.account.limit, table: texts.guests.table, paddle: texts.guests.numberPaddles,
     here: texts.guests.checkIn, away: texts.guests.checkOut,
+    ...marksComing(sale) && { coming: texts.guests.coming, invited: texts.guests.onlyInvited },
   }));
   const limit = new SaleLimitField(model);
   limit.follow(sale);
@@ -55,6 +58,8 @@ export function askToChange(model, sale, guests) {
       return { checked_in: true, ...amount !== 0 && { limit: amount } };
     },
     away: () => ({ checked_in: false }),
+    coming: () => ({ coming: true }),
+    invited: () => ({ coming: false }),
   };
   return askAndSend({
     title: texts.guests.changeTitle({ count: guests.length }), action: texts.account.save,
@@ -108,6 +113,22 @@ export function askToInvite(_, sale, guests) {
       await changeGuests(sale.id,
         reachable.map(({ number }) => ({ account: number, invite: true })), onRetry);
       return texts.guests.invitations({ count: reachable.length });
+    },
+  });
+}
+
+/** @type {Job} */
+export function askToSendTickets(_, sale, guests) {
+  const holders = guests.filter(({ email, tickets }) => email && tickets);
+  const others = guests.length - holders.length;
+  const words = texts.guests.getTickets({ count: holders.length });
+  return askAndSend({
+    title: texts.guests.sendTickets, action: texts.guests.sendTickets,
+    content: [words, ...others > 0 ? [texts.guests.getNoTickets({ count: others })] : []],
+    send: async (_entries, onRetry) => {
+      await changeGuests(sale.id,
+        holders.map(({ number }) => ({ account: number, send_ticket: true })), onRetry);
+      return words;
     },
   });
 }

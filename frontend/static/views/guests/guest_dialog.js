@@ -19,6 +19,7 @@ import { askAnyway as ask } from '../door/questions.js';
 import { EmailFields } from '../guest_fields/email_fields.js';
 import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
 import { guestWords } from '../guest_fields/guest_field.js';
+import { PartyFields } from './party_fields.js';
 
 /** @typedef {import('../../connection/guests.js').Guest} Guest */
 /** @typedef {import('../../state/sales.js').Sale} Sale */
@@ -32,6 +33,7 @@ import { guestWords } from '../guest_fields/guest_field.js';
  * @property {boolean} isLimitTyped
  * @property {string} table
  * @property {boolean} isHere
+ * @property {Pick<Api.GuestChange, 'coming' | 'party_size'>} party
  */
 
 /** @param {string} value */
@@ -66,6 +68,7 @@ export function askForGuest(model, sale, guest) {
   limit.follow(sale);
   const table = tableField(guest?.table ?? '');
   const here = check('checked_in', texts.guests.checkedIn, guest?.checked_in ?? true);
+  const partyFields = new PartyFields(sale, guest);
   const proposesLimit = () => guest === null || getsUsualLimit(sale, guest, here.control.checked);
   const drawLimit = () => limit.showPresent(proposesLimit() ? undefined : guest?.limit);
   here.control.addEventListener('change', drawLimit);
@@ -74,19 +77,20 @@ export function askForGuest(model, sale, guest) {
   return askAndSend({
     title: guest ? guestWords(guest) : texts.guests.add,
     action: guest ? texts.account.save : texts.guests.add,
-    content: [name.root, email.root, paddle.root, limit.root, table.root, here.root],
+    content: [name.root, email.root, paddle.root, limit.root, table.root, ...partyFields.nodes,
+      here.root],
     read: () => {
-      const amount = limit.read();
+      const [amount, party] = [limit.read(), partyFields.read()];
       const needsName = guest === null || Boolean(guest.name) || name.value.trim() !== '';
       const areRight = [
         name.showProblem(needsName ? nameProblem(name.value) : null),
         email.check(),
         paddle.showProblem(paddleProblem(paddle.value.trim())), checkTable(table),
       ].every(Boolean);
-      return !areRight || amount === undefined ? null : {
+      return !areRight || amount === undefined || party === null ? null : {
         name: name.value.trim(), email: email.firstAddress, paddle: paddle.value.trim(),
         limit: amount, isLimitTyped: limit.isTyped, table: table.value.trim(),
-        isHere: here.control.checked,
+        isHere: here.control.checked, party,
       };
     },
     send: async (entries, onRetry) => {
@@ -178,6 +182,7 @@ class Saver {
     const setsLimit = this.#setsLimit(entries);
     await changeGuests(this.#sale.id, [...others, {
       account: guest.number,
+      ...entries.party,
       ...setsLimit && { limit },
       ...table !== this.#saved.table && { table: table || null },
       ...isHere !== this.#saved.isHere && { checked_in: isHere },

@@ -79,7 +79,9 @@ export class GuestTable {
         ? texts.charging.cardOnly({ card: cardWords(guest.card) })
         : texts.charging.cardUpTo(
           { card: cardWords(guest.card), amount: formatMoney(guest.card_consent, currency) })),
-      paid + unpaid > 0 && texts.guests.seats({ count: paid + unpaid }),
+      paid + unpaid > 0 ? texts.guests.seats({ count: paid + unpaid })
+        : guest.party_size && texts.guests.partyOf({ count: guest.party_size }),
+      guest.coming && texts.guests.coming,
     ].flatMap((words) => (
       words ? [' ', element('span', { className: 'badge', textContent: words })] : []));
     if (unpaid > 0) notes.push(' ', mark(texts.guests.unpaid({ count: unpaid }), 'bad'));

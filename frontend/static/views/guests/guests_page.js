@@ -2,6 +2,7 @@
 
 import { readGuestPage, readGuests } from '../../connection/guests.js';
 import { Loader } from '../../connection/loader.js';
+import { mailsTickets } from '../../connection/ticket_mails.js';
 import { formatWhole } from '../../format/locale.js';
 import { GUEST_HINT_DELAY_MS, GUESTS_SHOWN, PEOPLE_UPDATE_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
@@ -13,11 +14,12 @@ import { texts } from '../../texts/staff_texts.js';
 import { goToParty } from '../door/own_door.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
 import { guestWords } from '../guest_fields/guest_field.js';
+import { peopleOf } from '../guest_fields/parties.js';
 import { WaitingGuests } from '../guest_fields/waiting_guests.js';
 import { cardsOf } from '../printing/cards_page.js';
 import { PrintPanel } from '../printing/print_panel.js';
 import { SlipLinks } from '../printing/slip_links.js';
-import { askToChange, askToInvite, askToRemove } from './chosen_guests.js';
+import { askToChange, askToInvite, askToRemove, askToSendTickets } from './chosen_guests.js';
 import { askForGuest } from './guest_dialog.js';
 import { GuestTable } from './guest_table.js';
 import { checkInRow } from './row_check_in.js';
@@ -45,10 +47,11 @@ export class GuestsPage {
   #sheet = element('a', { textContent: texts.guests.printOrExport });
   #door = element('a', { className: 'button', textContent: texts.guests.openDoor });
   #invite = button(texts.guests.invite, () => this.#do(askToInvite));
+  #tickets = button(texts.guests.sendTickets, () => this.#do(askToSendTickets));
   #all = button(texts.guests.chooseAll, () => this.#chooseAll(), 'button button-quiet');
   #chosen = element('span');
   #jobs = element('div', { className: 'guest-jobs', hidden: true }, this.#chosen,
-    button(texts.guests.change, () => this.#do(askToChange)), this.#invite,
+    button(texts.guests.change, () => this.#do(askToChange)), this.#invite, this.#tickets,
     button(texts.guests.print, () => this.#print()),
     button(texts.guests.remove, () => this.#do(askToRemove)),
     button(texts.guests.chooseNone, () => this.#choose([]), 'button button-quiet'));
@@ -100,6 +103,7 @@ export class GuestsPage {
     this.#waiting.follow(sale);
     this.#approvals.hidden = this.#search.value.trim() !== ''; // the results belong in its place
     this.#invite.hidden = Boolean(sale?.rehearsal) || !this.#model.identity.ways.includes('email');
+    this.#tickets.hidden = this.#invite.hidden || sale === null || !mailsTickets(sale);
     this.#table.show(this.#page?.guests ?? [], sale?.currency ?? '');
     this.#drawChoice();
   }
@@ -139,7 +143,7 @@ export class GuestsPage {
   /** @param {GuestPage} page */
   #show(page) {
     this.#page = { ...page, guests: inOrder(page.guests) };
-    setText(this.#counts, countWords(page));
+    setText(this.#counts, countWords(page, Boolean(this.#sale.sale?.ticket_count)));
     this.draw();
   }
 
@@ -251,11 +255,15 @@ function inOrder(guests) {
     || (a.name ?? '').localeCompare(b.name ?? '') || a.number - b.number);
 }
 
-/** @param {GuestPage} page */
-function countWords({ counts, guests, next }) {
+/**
+ * @param {GuestPage} page
+ * @param {boolean} hasTickets
+ */
+function countWords({ counts, guests, next }, hasTickets) {
   if (guests.length === 0) return counts?.guests ? texts.desk.noGuest : texts.guests.none;
-  const { guests: count = 0, checked_in: here = 0, expected, arrived = 0 } = counts ?? {};
-  return [expected === undefined ? texts.guests.counts({ count, here: formatWhole(here) })
-    : texts.guests.people({ expected, arrived }),
+  const { guests: count = 0, checked_in: checkedIn = 0 } = counts ?? {};
+  const { coming, here } = peopleOf(counts ?? {});
+  return [hasTickets || coming > count ? texts.guests.people({ expected: coming, arrived: here })
+    : texts.guests.counts({ count, here: formatWhole(checkedIn) }),
     next === null ? '' : texts.guests.firstShown({ shown: formatWhole(guests.length) })].join(' ');
 }

@@ -32,6 +32,7 @@ const KINDS = new Map([
   ['prolonged', texts.mails.prolonged], ['invoice_issued', texts.mails.invoice],
   ['order_paid', texts.mails.purchase], ['purchase_placed', texts.mails.purchase],
   ['tickets_refunded', texts.mails.refund], ['refund_corrected', texts.mails.refundCorrected],
+  ['ticket', texts.ticketing.ticket],
   ['ticket_announcement', texts.mails.announcement],
   ['guest_announcement', texts.mails.announcement],
 ]);

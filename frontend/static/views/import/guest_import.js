@@ -1,8 +1,7 @@
 // The import of a guest list: it creates an account and a sign-in slip for each new guest, and
 // updates the others. In a sale, paddles, limits and tables go into its guest list.
 
-import { changeGuests, readPeopleOf } from '../../connection/guests.js';
-import { write } from '../../connection/writes.js';
+import { countsParties, marksComing, readPeopleOf } from '../../connection/guests.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
 import { bytesOf } from '../../format/text.js';
 import { TABLE_BYTES } from '../../limits.js';
@@ -13,13 +12,13 @@ import { nameOf, SheetReader } from '../sheets/cell_reader.js';
 import { People, plainPerson } from '../sheets/people.js';
 import { either } from '../sheets/doubts.js';
 import {
-  bareTable, GUEST_COLUMNS, refineGuestColumns, TABLE_COLUMN,
+  bareTable, GUEST_COLUMNS, PARTY_COLUMN, refineGuestColumns, TABLE_COLUMN,
 } from '../reading/guest_columns.js';
-import { readGuests } from '../reading/guest_lines.js';
+import { isAbsent, readGuests } from '../reading/guest_lines.js';
 import { joinHeader } from '../reading/header_rows.js';
 import { skippedRow } from '../reading/other_lines.js';
-import { patiently } from '../sheets/server_lots.js';
 import { listed } from '../sheets/summary.js';
+import { GuestSaver } from './guest_saver.js';
 
 /** @typedef {import('../../format/sheets/columns.js').Column} Column */
 /** @typedef {import('../printing/cards_page.js').GuestCard} GuestCard */
@@ -32,10 +31,6 @@ import { listed } from '../sheets/summary.js';
 export class GuestImport {
   words = texts.importing.guestWords;
   required = [['name', 'first_name', 'last_name']];
-  columns = [
-    { name: texts.operators.name }, { name: texts.importing.paddle, isNumber: true },
-    { name: texts.account.email }, { name: texts.account.limit, isNumber: true },
-  ];
   /** @type {import('../../format/sheets/columns.js').Fields} */
   fields = { ...GUEST_COLUMNS };
   joinHeader = joinHeader;
@@ -60,6 +55,15 @@ export class GuestImport {
     this.#limit = limit;
     this.#onCards = onCards;
     this.options = [limit.root];
+  }
+
+  get columns() {
+    return [
+      { name: texts.operators.name }, { name: texts.importing.paddle, isNumber: true },
+      { name: texts.account.email }, { name: texts.account.limit, isNumber: true },
+      ...this.#saleOf() === null ? []
+        : [{ name: texts.guests.table }, { name: texts.door.people, isNumber: true }],
+    ];
   }
 
   /** @type {import('../sheets/import_form.js').Kind<GuestRow>['refine']} */
@@ -96,7 +100,9 @@ export class GuestImport {
   async load() {
     const sale = this.#saleOf();
     delete this.fields.table;
+    delete this.fields.party_size;
     if (sale !== null) this.fields.table = TABLE_COLUMN;
+    if (sale !== null && countsParties(sale)) this.fields.party_size = PARTY_COLUMN;
     const people = await readPeopleOf(sale?.id ?? null);
     // While the sale has no paddles of its own, the accounts' paddles are ignored, so that they
     // cannot conflict with those in the file. Only a blank sign-in slip keeps its number.
@@ -110,7 +116,8 @@ export class GuestImport {
     const usualLimit = this.#limit.read();
     const rows = readGuests(sheet, this.#people, this.#currency).map((line) => (line.skipped
       ? { ...skippedRow(line.cells, line.skipped), fields: {} } : this.#rowOf(line, usualLimit)));
-    return { rows, question: sheet.question, isBlocked: usualLimit === undefined };
+    const { question, tickings } = sheet;
+    return { rows, question, tickings, isBlocked: usualLimit === undefined };
   };
 
   /**
@@ -118,23 +125,27 @@ export class GuestImport {
    * @param {Guest['limit']} usualLimit
    * @returns {GuestRow}
    */
-  #rowOf({ cells, guest: written, account, releases, warnings }, usualLimit) {
-    const joins = this.#saleOf() !== null && account?.listed === false;
+  #rowOf(line, usualLimit) {
+    const { cells, guest: written, account, releases, warnings } = line;
+    const sale = this.#saleOf();
+    const joins = sale !== null && account?.listed === false;
     // A limit from an earlier year may be too low for this sale, so it is raised to the usual one.
     // A higher limit stays.
     const needsLimit = account === undefined
-      || (this.#saleOf() !== null && account.role === 'bidder'
+      || (sale !== null && account.role === 'bidder'
       && !account.has_sale_limit && (account.limit ?? Infinity) < (usualLimit ?? Infinity));
     const guest = needsLimit ? { limit: usualLimit, ...written } : written;
-    const table = 'table' in this.fields ? bareTable(cells.optionalText('table')) : undefined;
+    const table = sale === null ? '' : bareTable(cells.optionalText('table')) || line.table;
     if (table && bytesOf(table).length > TABLE_BYTES) cells.refuse('table', texts.selling.tooLong);
     if (table) guest.table = table;
+    const isMarked = sale !== null && marksComing(sale) && line.saysYes && !isAbsent(line)
+      && !account?.tickets && !account?.coming;
     if (releases?.has_bid && guest.paddle) {
       warnings.push(texts.guests.hasBid({ name: releases.name ?? '', paddle: guest.paddle }));
     }
     const limitOf = (/** @type {number | null | undefined} */ limit) => (
       typeof limit === 'number' ? formatMoney(limit, this.#currency) : '–');
-    const { name, email, limit, paddle, address } = guest;
+    const { name, email, limit, paddle, address, party_size: size } = guest;
     /** @type {Guest} */
     const fields = account === undefined ? guest : {};
     /** @type {string[]} */
@@ -145,11 +156,18 @@ export class GuestImport {
       words.push(texts.importing.change({ field: this.fields[field].label, before, after }));
     };
     const inOneLine = address?.replaceAll('\n', ', ') ?? '';
+    if (isMarked) {
+      fields.coming = true;
+      words.push(texts.guests.coming);
+    }
     if (account === undefined) {
       if (address) words.push(texts.importing.postalAddress({ address: inOneLine }));
     } else {
       if (joins) words.push(texts.guests.joins);
       if (table && table !== account.table) change('table', account.table ?? '–', table);
+      if (size && size !== (account.party_size ?? 1)) {
+        change('party_size', formatWhole(account.party_size ?? 1), formatWhole(size));
+      }
       if (address && address !== (account.address ?? this.#addresses.get(account.number))) {
         fields.address = address;
         words.push(texts.importing.replacesAddress({ address: inOneLine }));
@@ -180,10 +198,12 @@ export class GuestImport {
         isWrong ? cells.problems : [...new Set([...words, ...warnings, ...cells.notes])]),
       state: isWrong ? 'wrong' : account === undefined ? 'new' : isChanged,
       cells: () => [
-        account && this.#saleOf() === null ? `${name} #${account.number}` : name,
+        account && sale === null ? `${name} #${account.number}` : name,
         paddle ?? account?.paddle ?? '',
         email ?? account?.email ?? '',
         limitOf(limit === undefined ? account?.limit : limit),
+        table || (account?.table ?? ''),
+        formatWhole(size ?? account?.party_size ?? 1),
       ],
     };
   }
@@ -205,7 +225,13 @@ export class GuestImport {
     const limits = [...new Set(rows.flatMap(({ fields }) => fields.limit ?? []))];
     const paddles = rows.filter(({ fields }) => fields.paddle).map(({ fields, account }) => (
       `${fields.paddle} ${fields.name ?? account?.name}`));
+    const sale = this.#saleOf();
+    const people = rows
+      .filter(({ fields, account }) => !sale?.ticket_count || fields.coming || account?.coming)
+      .map(({ fields, account }) => fields.party_size ?? account?.party_size ?? 1)
+      .reduce((sum, size) => sum + size, 0);
     return [
+      [texts.importing.peopleComing, sale && people !== rows.length ? formatWhole(people) : ''],
       [texts.importing.paddles, listed(paddles)],
       [texts.importing.withAddress, formatWhole(rows.filter(({ fields }) => fields.email).length)],
       [texts.importing.withPostalAddress, postal === 0 ? '' : formatWhole(postal)],
@@ -223,70 +249,19 @@ export class GuestImport {
   }
 
   /**
-   * If the import is interrupted between creating an account and naming it, an unused sign-in slip
-   * remains.
    * @param {GuestRow[]} rows
    * @param {import('../sheets/import_form.js').Progress} progress
    */
-  async apply(rows, { attempt, onRetry }) {
-    /**
-     * @type {<Answer>(method: 'POST' | 'PATCH' | 'PUT', path: string, fields: object) =>
-     *   Promise<{answer: Answer}>}
-     */
-    const send = (method, path, fields) =>
-      patiently(() => write(method, `api/accounts${path}`, fields, onRetry));
-    /** @type {() => Promise<{answer: Api.Cards}>} */
-    const makeCard = () => send('POST', '', { count: 1, limit: 0 });
-    /** @type {GuestCard[]} */
-    const cards = [];
-    /** @type {GuestCard | undefined} a refused line leaves its card to the next one */
-    let spare;
+  async apply(rows, progress) {
     const sale = this.#saleOf();
-    const hasPaddles = sale !== null
-      && (sale.has_paddles || rows.some(({ fields }) => fields.paddle));
-    const waiting = new Set(rows.map(({ account }) => account));
-    // Rows with a paddle come first, so that none of them takes a paddle that an account created
-    // here has received by default.
-    const ordered = [...rows].sort((a, b) => Number(!a.fields.paddle) - Number(!b.fields.paddle));
+    const saver = new GuestSaver(sale, progress, (...entry) => this.#addresses.set(...entry));
     try {
-      for (const row of ordered) {
-        await attempt(row, async () => {
-          const { email, address, ...fields } = row.fields;
-          waiting.delete(row.account);
-          const releases = waiting.has(row.releases) ? row.releases : undefined;
-          if (releases && sale === null) await send('PATCH', `/${releases.number}`,
-            { paddle: null });
-          const card = row.account ?? (spare ??= (await makeCard()).answer.accounts[0]);
-          const { name, paddle, limit, table } = fields;
-          const own = sale === null ? fields : { name, limit: row.account ? undefined : limit };
-          // Write the guest list entry first, so that the account stays unnamed if its paddle is
-          // refused.
-          if (sale !== null) {
-            await patiently(() => changeGuests(sale.id, [
-              ...releases ? [{ account: releases.number, paddle: null }] : [],
-              { account: card.number, paddle, limit, table },
-            ], onRetry));
-          }
-          if (Object.values(own).some((value) => value !== undefined)) {
-            await send('PATCH', `/${card.number}`, own);
-          }
-          if (card === spare) spare = undefined;
-          if ('link' in card) cards.push({ ...card, ...hasPaddles && { paddle: null }, ...fields });
-          if (address !== undefined) {
-            await send('PUT', `/${card.number}/address`, { address });
-            this.#addresses.set(card.number, address);
-          }
-          if (email !== undefined) {
-            await send('PUT', `/${card.number}/email`, { email, replaces: null });
-          }
-          return { words: texts.account.saved };
-        });
-      }
+      await saver.save(rows);
       const usualLimit = this.#limit.read();
-      if (usualLimit !== undefined) await this.#limit.keep(usualLimit, onRetry);
+      if (usualLimit !== undefined) await this.#limit.keep(usualLimit, progress.onRetry);
     } finally {
       if (sale !== null) await this.#model.sales.refresh();
-      if (cards.length > 0) this.#onCards(cards);
+      if (saver.cards.length > 0) this.#onCards(saver.cards);
     }
   }
 }

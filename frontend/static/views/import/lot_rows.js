@@ -131,7 +131,9 @@ function readCurrency(cells, named, given) {
  */
 function readTexts(sheet, cells, { people, numbers }) {
   const textOf = (/** @type {typeof TEXT_FIELDS[number]} */ field) => {
-    const text = withoutHtml(cells.text(field));
+    const own = withoutHtml(cells.text(field));
+    const artist = field === 'name' ? cells.optionalText('artist') : '';
+    const text = own === '' || own.includes(artist) ? own : `${artist}: ${own}`;
     const { bytes } = LOT_FIELDS[field];
     const isLong = 3 * text.length > bytes && bytesOf(text).length > bytes;
     if (isLong) cells.refuse(field, texts.selling.tooLong);

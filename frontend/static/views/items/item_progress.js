@@ -1,8 +1,10 @@
 // The public state of an item: an appeal's sum and goal, or a price and the units that are left.
 
+import { serverClock } from '../../connection/server_clock.js';
 import { formatMoneyBriefly, formatWhole } from '../../format/locale.js';
 import { AMOUNT_DECIMALS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
+import { isEventOver } from '../../parts/sale_words.js';
 import { displayName } from '../../state/account_names.js';
 import { sumOfLines } from '../../state/fees.js';
 import { texts } from '../../texts/texts.js';
@@ -20,14 +22,35 @@ export function isTicket(item) {
 }
 
 /**
- * True if the sale's state lets guests order the item.
+ * True if the time in which guests could order the item has passed.
  * @param {Api.Sale} sale
  * @param {Api.Item} item
  */
-export function isAvailable({ state }, item) {
+export function isOfferOver(sale, { admits = false, on_sale_until: until }) {
+  return serverClock.now() >= (until ?? Infinity) || (admits && isEventOver(sale, until));
+}
+
+/**
+ * True if the time and the sale's state let guests order the item.
+ * @param {Api.Sale} sale
+ * @param {Api.Item} item
+ */
+export function isAvailable(sale, item) {
+  const { state } = sale;
+  if (isOfferOver(sale, item)) return false;
   if (state === 'PREVIEW') return item.available_in_preview === true;
   if (state === 'CLOSED') return item.available_after_close === true;
   return state === 'OPEN';
+}
+
+/**
+ * Why guests cannot order the item, if its offer has ended or has not begun; else ''.
+ * @param {Api.Sale} sale
+ * @param {Api.Item} item
+ */
+export function unavailableWords(sale, item) {
+  if (isOfferOver(sale, item)) return texts.items.offerOver;
+  return sale.state === 'PREVIEW' && !isAvailable(sale, item) ? texts.items.later : '';
 }
 
 /**

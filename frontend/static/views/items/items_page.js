@@ -14,7 +14,8 @@ import { itemsTabOf, saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/texts.js';
 import { HeldOrder } from './held_order.js';
 import {
-  isAppeal, isAvailable, isTicket, ItemProgress, levelTextOf, thanksWords, totalWords, unitsLeft,
+  isAppeal, isAvailable, isOfferOver, isTicket, ItemProgress, levelTextOf, thanksWords, totalWords,
+  unavailableWords, unitsLeft,
 } from './item_progress.js';
 import { takeThanks } from './thanks.js';
 
@@ -117,6 +118,7 @@ export class ItemsPage {
     if (!this.#model.sales.loaded) return texts.shell.loading;
     if (sale === undefined) return texts.sales.missing;
     if (all.length === 0) return texts.items.none;
+    if (all.every((item) => isOfferOver(sale, item))) return '';
     if (!all.some((item) => isAvailable(sale, item))) return texts.items.notOpen;
     return sale.state === 'CLOSED' ? texts.items.stillOpen : '';
   }
@@ -162,7 +164,7 @@ class ItemCard {
       value && texts.lot.value({ amount: money(value) }),
       most && texts.items.most({ count: formatWhole(most) }),
       thanksWords(item, sale.id),
-      sale.state === 'PREVIEW' && !isAvailable(sale, item) && texts.items.later,
+      unavailableWords(sale, item),
     ].filter(Boolean).join(' · '));
     this.#drawOffer(sale, item, isAvailable(sale, item) && left > 0 && !isRestoreWaiting);
     const thanks = takeThanks(item.id);

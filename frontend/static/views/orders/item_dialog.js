@@ -1,10 +1,12 @@
 // The form for a new ticket, appeal or fixed price, and for a change of one.
 
+import { serverClock } from '../../connection/server_clock.js';
 import { editSale, saveItem } from '../../connection/staff_requests.js';
 import { formatForField, readAmount } from '../../format/amounts.js';
+import { localTimeOf } from '../../format/dates.js';
 import { countIn } from '../../format/typed_count.js';
 import { AmountField } from '../../parts/amount_field.js';
-import { check, select, textInput } from '../../parts/controls.js';
+import { check, select, textInput, TimeField } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
@@ -36,9 +38,11 @@ export function askForItem(sale, firstKind, item) {
   }));
   kind.control.value = firstKind === 'ticket' ? 'ticket' : 'fixed';
   const atDoor = payAtDoorBox(sale, true);
+  const until = untilField(sale, item);
   const showKind = () => {
     const isTicket = kind.value === 'ticket';
     form.seats.root.hidden = !isTicket;
+    until.root.hidden = sale.ends_at === undefined || (!isTicket && !item?.on_sale_until);
     form.price.setHint(isTicket ? texts.ticketing.priceHint : '');
     // Only the first ticket asks, so that a later one does not overturn the organiser's answer.
     atDoor.root.hidden = !isTicket || Boolean(sale.ticket_count) || !lacksWayToPay(sale);
@@ -58,11 +62,13 @@ export function askForItem(sale, firstKind, item) {
     content: [form.name.root, ...isAppeal
       ? [form.levels.root, presentation.levelTexts, form.goal.root]
       : [kind.root, pair(form.price, form.seats), pair(form.stock, form.max_per_buyer),
-        pair(form.value, form.tax_percent), gross.root, atDoor.root],
+        pair(form.value, form.tax_percent), gross.root, until.root, atDoor.root],
     ...presentation.nodes],
     read: () => {
       const fields = readForm(form, isAppeal ? 'appeal' : kind.control.value, currency);
-      return presentation.check() ? fields : null;
+      const end = isAppeal || until.root.hidden ? item?.on_sale_until ?? null : until.read(0);
+      return presentation.check() && end !== undefined && fields
+        ? { ...fields, on_sale_until: end } : null;
     },
     send: async (fields, onRetry) => {
       const presented = await presentation.read();
@@ -80,6 +86,18 @@ export function askForItem(sale, firstKind, item) {
       return Object.keys(changes).length === 0 ? {} : saveItem(id, item?.id, changes, onRetry);
     },
   });
+}
+
+/**
+ * For a new ticket, it proposes the beginning of the event.
+ * @param {Api.Sale} sale
+ * @param {Api.Item} [item]
+ */
+function untilField({ starts_at: start }, item) {
+  const field = new TimeField(texts.ticketing.until, 'on_sale_until', texts.ticketing.untilHint);
+  const time = item ? item.on_sale_until : start && start > serverClock.now() && start;
+  field.control.value = time ? localTimeOf(time) : '';
+  return field;
 }
 
 /**

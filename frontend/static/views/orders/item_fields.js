@@ -8,7 +8,7 @@ import { texts } from '../../texts/staff_texts.js';
 /** The fields that files do not have. */
 const ONLY_IN_FORM = /** @type {const} */ ([
   'description', 'image', 'level_texts', 'available_in_preview', 'available_after_close', 'admits',
-  'price_includes_tax',
+  'price_includes_tax', 'on_sale_until',
 ]);
 /** @typedef {Exclude<keyof Api.ItemFields, typeof ONLY_IN_FORM[number]>} Column */
 

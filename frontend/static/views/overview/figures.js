@@ -8,6 +8,7 @@ import { hasBids } from '../../state/auction.js';
 import { isForCharity } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 import { saleHash } from '../frame/page_sale.js';
+import { peopleOf } from '../guest_fields/parties.js';
 
 /** Stands for a figure whose data has not been read. */
 const UNKNOWN = '–';
@@ -130,13 +131,15 @@ export class Figures {
    * @param {Api.Sale} sale
    * @param {Api.Guests['counts']} counts
    */
-  #drawGuests({ id, state }, counts) {
+  #drawGuests({ id, state, ticket_count: tickets }, counts) {
     if (counts === undefined) {
       this.#guests.draw(texts.overview.guests, UNKNOWN, '');
       return;
     }
-    // A sale with tickets counts people, as the door does.
-    const { expected: guests = counts.guests, arrived: here = counts.checked_in } = counts;
+    const { coming, here } = peopleOf(
+      { expected: counts.guests, arrived: counts.checked_in, ...counts });
+    // Without tickets, those who bid without being on the list are guests too.
+    const guests = tickets ? coming : Math.max(coming, counts.guests);
     const haveBid = texts.overview.haveBid({ count: counts.with_bids });
     if (here > 0) {
       this.#guests.draw(texts.overview.guestsHere, formatWhole(here),

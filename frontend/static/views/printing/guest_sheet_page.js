@@ -9,7 +9,9 @@ import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { saveFile } from '../../parts/save_file.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PageSale } from '../frame/page_sale.js';
-import { partyName, SEAT_STATES, validSeats } from '../guest_fields/parties.js';
+import {
+  lacksTicket, partyName, peopleOf, SEAT_STATES, validSeats,
+} from '../guest_fields/parties.js';
 import { houseLine, PrintPanel } from './print_panel.js';
 
 /** @typedef {(string | number | null)[][]} Rows the first one has the headings */
@@ -45,7 +47,8 @@ export class GuestSheetPage {
   close() { this.#result.clear(); }
 
   /** @param {Api.Door} door */
-  #show({ parties, counts: { expected, arrived } }) {
+  #show({ parties, counts }) {
+    const { coming: expected, here: arrived } = peopleOf(counts);
     const { sale } = this.#sale;
     if (sale === null) return;
     this.#result.show(element('div',
@@ -71,44 +74,62 @@ export class GuestSheetPage {
 }
 
 /**
- * The parties in the order of their buyers' names. A buyer whose tickets were all returned keeps
- * one row, so that the door knows why she has no seat.
+ * "Zola Éric" for "Éric Zola", for "Dr. Éric Zola Jr." and for "Zola, Éric".
+ * @param {string} name
+ */
+function surnameFirst(name) {
+  const bare = name.replace(/\s*\(.*\)|(?:,?\s+(?:[js]r|i{2,3}|iv|ph\.?d|m\.?d|esq)\.?)+$/gi, '');
+  return bare.includes(',') ? bare.replace(',', '') : bare.replace(/^(.*)\s(\S+)$/, '$2 $1');
+}
+
+/**
+ * The people in the order of their surnames. A seat without a name follows its buyer. A buyer whose
+ * tickets were all returned keeps one row, so that the door knows why she has no seat.
  * @param {Api.DoorParty[]} parties
  * @param {Api.Sale} sale
  * @returns {Rows}
  */
-function peopleRows(parties, { seat_question: question }) {
+function peopleRows(parties, sale) {
+  const { seat_question: question } = sale;
   const headings = [texts.operators.name, texts.door.host, texts.account.email,
     texts.invoice.paddle, texts.guests.table, texts.door.ticket, texts.door.payment,
     texts.guests.arrival, ...question ? [question.text] : []];
-  const rows = [...parties].sort((a, b) => partyName(a).localeCompare(partyName(b)))
-    .flatMap((party) => {
-      const { name, email, paddle, table } = party;
-      const seats = validSeats(party);
-      if (seats.length === 0) {
-        return [[name, '', email, paddle, table, '', party.seats[0] ? SEAT_STATES.returned : '',
-          party.checked_in ? texts.door.here : '', '']];
-      }
-      return seats.map((seat, i) => [seat.name,
-        seat.own && seat.name === name ? '' : partyName(party), i === 0 ? email : '',
-        seat.account === null ? paddle : seat.paddle, table, seat.item_name,
-        SEAT_STATES[seat.state], seat.arrived ? texts.door.here : '', seat.answer]);
-    });
-  return [headings, ...rows.map((row) => row.slice(0, headings.length))];
+  const rows = parties.flatMap((party) => {
+    const { name, email, paddle, table } = party;
+    const seats = validSeats(party);
+    if (seats.length === 0) {
+      return [[name, '', email, paddle, table, seatlessWords(party, sale),
+        party.seats[0] ? SEAT_STATES.returned : '', party.checked_in ? texts.door.here : '', '']];
+    }
+    return seats.map((seat, i) => [seat.name,
+      seat.own && seat.name === name ? '' : partyName(party), i === 0 ? email : '',
+      seat.account === null ? paddle : seat.paddle, table, seat.item_name,
+      SEAT_STATES[seat.state], seat.arrived ? texts.door.here : '', seat.answer]);
+  }).map((row) => ({ row, key: surnameFirst(row[0] || row[1] || row[2] || '') }))
+    .sort((a, b) => Number(!a.key) - Number(!b.key) || a.key.localeCompare(b.key));
+  return [headings, ...rows.map(({ row }) => row.slice(0, headings.length))];
 }
 
 /**
- * How many people have given each answer. Guests without a ticket eat too, and have given none.
+ * @param {Api.DoorParty} party
+ * @param {Api.Sale} sale
+ */
+function seatlessWords(party, sale) {
+  return [party.coming && texts.guests.coming, lacksTicket(sale, party) && texts.door.noTicket,
+    party.party_size && texts.guests.partyOf({ count: party.party_size }),
+  ].filter(Boolean).join(', ');
+}
+
+/**
+ * How many people have given each answer. Those who come without a seat eat too, and have given
+ * none.
  * @param {Api.DoorParty[]} parties
  * @param {Api.Sale} sale
  * @returns {Rows}
  */
 function answerRows(parties, { seat_question: question }) {
-  const answers = parties.flatMap((party) => {
-    const seats = validSeats(party);
-    if (seats.length > 0) return seats.map(({ answer }) => answer);
-    return party.seats.length === 0 || party.checked_in ? [null] : [];
-  });
+  const answers = parties.flatMap((party) => [...validSeats(party).map(({ answer }) => answer),
+    ...Array.from({ length: party.coming_without_seat ?? 0 }, () => null)]);
   const totals = new Map(question?.choices?.map((choice) => [choice, 0]));
   for (const answer of answers) if (answer) totals.set(answer, (totals.get(answer) ?? 0) + 1);
   return [[question?.text ?? '', texts.door.people], ...totals,

@@ -1,17 +1,21 @@
-// Recognises the guests of a list who are not coming.
+// Finds the columns that say who is coming. Unless their answers are a plain yes or no, the user
+// says which of them mean yes. Words for a refusal only find such columns, and remarks elsewhere.
 
 import { anyOrNone } from '../../format/sheets/columns.js';
 import { shortened } from '../../format/text.js';
 import { texts } from '../../texts/staff_texts.js';
 import { isNothing, isZero, nameOf } from '../sheets/cell_reader.js';
+import { whichOf } from '../sheets/doubts.js';
 import {
   anyWord, COMPANION, mostlyMatch, OTHER_SUBJECT, plainHeader, plainText,
 } from './header_parts.js';
 import { NO, YES } from './marks.js';
 
 /** @typedef {import('../../format/sheets/columns.js').Column} Column */
+/** @typedef {import('../sheets/cell_reader.js').SheetReader} SheetReader */
 
 const CELL_SHOWN = 40;
+const MOST_ANSWERS = 30; // of a column; the rarer ones count as no
 
 // The patterns are for plainText(), so "can't" is "can t". Each language begins a line.
 const DECLINES = anyWord(
@@ -31,21 +35,9 @@ const DECLINES = anyWord(
   '(?:annull|rimbors|rifiut|cancell|declin|rinunci)at[oaie]|disdett[oa]|assent[ei]|rinuncia',
   'non (?:ci )?(?:partecip|vien|veng|verr|sar|poss|puo|potr)\\w*',
   'afgemeld|afmelding\\w*|afgezegd|geannuleerd|terugbetaald|afgewezen|geweigerd|afwezig',
-  'verhinderd|(?:komt?|komen|kan|kunnen)(?: \\w+)?(?: helaas)? niet|niet (?:aanwezig|bij)');
+  'verhinderd|(?:komt?|komen|kan|kunnen)(?: \\w+)?(?: helaas)? niet|niet (?:aanwezig|bij)',
+  'wait(?:ing)? ?list\\w*|warteliste|list[ae] (?:d attente|de espera|d attesa)|wachtlijst');
 const NOT_DECLINED = /\b(?:not|nicht|non|no|niet|partially) (?:cancel|refund|storn|erstat|annul)/;
-// These words count only in an attendance column: in a remark, a card may have expired.
-const LAPSED = anyWord('failed|expired?|expiree|invalid|abandon\\w+|chargeback|reversed',
-  'abgelaufen|fehlgeschlagen|ungultig|abgebrochen|echouee?|(?:caducad|fallid|scadut|fallit)[oa]',
-  'verlopen|mislukt|ongeldig|wait(?:ing)? ?list\\w*|warteliste|liste d attente|lista de espera',
-  'lista d attesa|wachtlijst');
-const ACCEPTS = anyWord('^(?:yes|ja|oui|si)|attending|attend|accept\\w*|confirm\\w*|coming|going',
-  'be there|checked in|registered|zugesagt|zusage|angemeldet|bestatigt|komm(?:t|e|en)|dabei|teil',
-  'present[es]?|inscrite?|participer?\\w*|asist(?:e|o|ire|ira)|partecip[aoe]\\w*|confermat[oa]',
-  'aanwezig|aangemeld|bevestigd|komt?');
-const UNDECIDED = anyWord('none|maybe|tentative|pending|invited|wait\\w*|awaiting|tb[acd]|unsure',
-  'no (?:re\\w+|answer)|not (?:yet|sure|responded)|offen|vielleicht|eingeladen|vorbehalt',
-  'keine antwort|peut etre|attente|quizas?|pendiente|forse|attesa|misschien|uitgenodigd');
-const BEGINS_WITH_NO = /^(?:(?:no|nein|non|nee|sorry|leider)\s*(?:$|[,.!;:(/–—-])|[✗✘❌])/iu;
 
 const ASKS_ATTENDANCE = anyWord('rsvp\\w*|r s v p|attend(?:ing|ance|s)?|coming|going|accepted',
   'confirmed|will you (?:come|join|be)|can you (?:come|join|make)|teilnahme\\w*|teilnehmen|teil',
@@ -60,8 +52,6 @@ const NOT_OF_ATTENDANCE = anyWord('\\w*mail\\w*|newsletter|marketing|photos?|fot
   'terms|policy|privacy|datenschutz\\w*|gift aid|parking|(?:last|previous) year|vorjahr|how|who');
 const OTHER_TICK = anyWord('paid|bezahlt|payee?|pagado|pagato|betaald|check\\w*|eingecheckt|vip',
   'veg\\w+|member|mitglied|sponsor|bus');
-const PARTY_SIZE = anyWord('quantity|qty|party size|^(?:number of )?(?:tickets|seats|people)$',
-  '^anzahl$|personen|personnes|personas|persone');
 
 /** @type {import('../../format/sheets/columns.js').FieldOfSheet} */
 export const ATTENDANCE = {
@@ -80,10 +70,7 @@ export function isDeclineAlone(text) {
 }
 
 /** @param {string} text */
-const saysNo = (text) => NO.test(text) || BEGINS_WITH_NO.test(text) || declines(text)
-  || LAPSED.test(plainText(text));
-/** @param {string} text */
-const saysYes = (text) => !saysNo(text) && (YES.test(text) || ACCEPTS.test(plainText(text)));
+const isPlain = (text) => YES.test(text) || NO.test(text);
 
 /** @param {Column} column */
 export function asksWhoComes({ name }) {
@@ -107,69 +94,111 @@ function isInverted(column) {
 }
 
 /**
- * Recognises the attendance columns by their headers or by their cells.
- * @param {Column[]} guessed the columns with values that the user has not assigned
+ * Whether the header or the cells show that the column says who is coming. Dates and numbers under
+ * "Response" are no answers.
+ * @param {Column} column
  */
-export function findAttendance(guessed) {
-  const isAnswer = (/** @type {string} */ text) => (
-    declines(text) || (!/^\p{L}{1,4}$/u.test(text) && ACCEPTS.test(plainText(text))));
-  for (const column of guessed.filter(({ field }) => field === null || field === 'region')) {
-    const [header, values] = [plainHeader(column.name), column.values.map(String)];
-    const hasAnswer = values.some((text) => saysYes(text) || saysNo(text));
-    const isFound = isInverted(column) || mostlyMatch(column, { test: isAnswer })
-      || (hasAnswer && (asksWhoComes(column) || (ASKS_STATUS.test(header) && !column.field)));
-    if (isFound && !isAboutOthers(column)) column.field = 'attendance';
-  }
+function isAttendance(column) {
+  if (isAboutOthers(column)) return false;
+  const hasAnswers = mostlyMatch(column, { test: (text) => isPlain(text) || /^\D/.test(text) });
+  const isStatus = ASKS_STATUS.test(plainHeader(column.name)) && column.field !== 'region';
+  const isRefusals = !OTHER_SUBJECT.test(plainHeader(column.name))
+    && column.values.some((cell) => isDeclineAlone(String(cell)));
+  return isInverted(column) || isRefusals || (hasAnswers && (asksWhoComes(column) || isStatus));
 }
 
 /**
- * Asks whether a column of yes and no, or a number of people that can be 0, says who is coming.
+ * Assigns the attendance columns. If several have different answers, as for a dinner and for the
+ * drinks before it, it asks which of them counts.
+ * @param {Column[]} guessed the columns with values that the user has not assigned
+ * @returns {import('../../format/sheets/columns.js').Doubt[]}
+ */
+export function findAttendance(guessed) {
+  const found = guessed.filter((column) => (
+    (column.field === null || column.field === 'region') && isAttendance(column)));
+  for (const column of found) column.field = 'attendance';
+  const rivals = found.filter((column) => asksWhoComes(column) && !isInverted(column));
+  if (new Set(rivals.map(({ cells }) => String(cells))).size < 2) return [];
+  return whichOf(rivals, 'attendance', texts.importing.whichAttendance).map((doubt) => ({
+    ...doubt,
+    choices: doubt.choices.map((choice) => ({
+      ...choice,
+      also: rivals.filter((other) => other !== choice.column)
+        .map((column) => ({ column, field: null })),
+    })),
+  }));
+}
+
+/**
+ * Asks whether a column of yes and no says who is coming.
  * @param {Column[]} unused
  */
 export function attendanceDoubts(unused) {
   return anyOrNone(unused.filter((column) => {
     const [header, values] = [plainHeader(column.name), column.values.map(String)];
-    if (isAboutOthers(column) || OTHER_TICK.test(header)) return false;
-    if (values.includes('0')) return PARTY_SIZE.test(header);
-    return !OTHER_SUBJECT.test(header) && values.some(saysYes)
-      && values.some((text) => saysNo(text) && !declines(text))
-      && mostlyMatch(column, { test: (text) => saysYes(text) || saysNo(text) });
+    return !isAboutOthers(column) && !OTHER_TICK.test(header) && !OTHER_SUBJECT.test(header)
+      && values.some((text) => YES.test(text)) && mostlyMatch(column, { test: isPlain })
+      && values.some((text) => /^\D/.test(text) && NO.test(text));
   }), 'attendance');
 }
 
 /**
- * Returns a function that tells from a cell of the column whether its guest may not be coming.
+ * Returns a function that reads a cell of the column: true means yes, false no, and null nothing.
+ * @param {SheetReader} sheet
  * @param {Column} column
- * @returns {(text: string) => boolean}
+ * @returns {(text: string) => boolean | null}
  */
-function absenceTest(column) {
-  if (column.field === null) return isAboutOthers(column) ? () => false : declines;
+function answerReader(sheet, column) {
+  if (column.field === null) return (text) => (declines(text) ? false : null);
   if (isInverted(column)) {
-    return (text) => !isNothing(text) && !NO.test(text) && !isZero(text) && !/^not? /i.test(text);
+    return (text) => (
+      isNothing(text) || NO.test(text) || isZero(text) || /^not? /i.test(text) ? null : false);
   }
-  const values = column.values.map(String);
-  const isTicked = values.every((text) => YES.test(text));
-  // Beside a clear yes, an answer that the page does not understand is probably a no.
-  const needsYes = asksWhoComes(column) && values.some(saysYes);
-  return (text) => (text === '' ? isTicked : saysNo(text) || (needsYes && !saysYes(text)
-    && !/^[+\d?]/.test(text) && !UNDECIDED.test(plainText(text))));
+  /** @type {Map<string, number>} */
+  const counts = new Map();
+  for (const { cells } of sheet.grid.lines) {
+    const text = String(cells[column.index] ?? '');
+    counts.set(text, (counts.get(text) ?? 0) + 1);
+  }
+  counts.delete('');
+  const all = [...counts.keys()];
+  const yes = all.every(isPlain) ? new Set(all.filter((text) => YES.test(text)))
+    : sheet.askToTick(`column ${column.index}`,
+      texts.importing.whichMeanYes({ column: nameOf(column) }),
+      [...counts].sort((a, b) => b[1] - a[1]).slice(0, MOST_ANSWERS)
+        .map(([text, count]) => ({ text, count, isProposed: YES.test(text) })));
+  // In a column of ticks, an empty cell is the only way to say no.
+  const blank = all.every((text) => YES.test(text)) ? false : null;
+  return (text) => (text === '' ? blank : yes.has(text));
 }
 
 /**
- * Returns a function that gives a warning for each cell of a line which says that its guest is not
- * coming. A remark in an unused column counts, too.
- * @param {Column[]} columns
- * @returns {(line: import('../../format/sheets/csv_lines.js').Line) => string[]}
+ * Returns a function that tells whether a line says yes, and gives a warning for each of its cells
+ * that says no. So does a remark in an unused column, unless the user has set that column aside.
+ * @param {SheetReader} sheet
+ * @returns {(line: import('../../format/sheets/csv_lines.js').Line) =>
+ *   {saysYes: boolean, absences: string[]}}
  */
-export function absenceReader(columns) {
-  const tests = columns.filter(({ field, isHidden, values }) => (
-    values.length > 0 && (field === 'attendance' || (field === null && !isHidden))))
-    .map((column) => ({ column, isAbsent: absenceTest(column), known: new Map() }));
-  return ({ cells }) => tests.flatMap(({ column, isAbsent, known }) => {
-    const text = String(cells[column.index] ?? '');
-    if (!known.has(text)) known.set(text, isAbsent(text));
-    return !known.get(text) ? [] : texts.importing.inCell({
-      column: nameOf(column), cell: shortened(text, CELL_SHOWN), cause: texts.importing.notComing,
+export function attendanceReader(sheet) {
+  const hasRemarks = (/** @type {Column} */ column) => column.field === null && !column.isHidden
+    && !isAboutOthers(column) && !isAttendance(column);
+  const readers = sheet.grid.columns
+    .filter((column) => column.values.length > 0
+      && (column.field === 'attendance' || hasRemarks(column)))
+    .map((column) => ({ column, read: answerReader(sheet, column), known: new Map() }));
+  return ({ cells }) => {
+    const answers = readers.map(({ column, read, known }) => {
+      const text = String(cells[column.index] ?? '');
+      if (!known.has(text)) known.set(text, read(text));
+      return { column, text, answer: known.get(text) };
     });
-  });
+    return {
+      saysYes: answers.some(({ answer }) => answer === true),
+      absences: answers.filter(({ answer }) => answer === false).map(({ column, text }) => (
+        texts.importing.inCell({
+          column: nameOf(column), cell: shortened(text, CELL_SHOWN),
+          cause: texts.importing.notComing,
+        }))),
+    };
+  };
 }

@@ -1,8 +1,9 @@
 // The columns of a guest list. Where a header is unknown, the cells suggest what the column holds.
 
 import { anyOrNone } from '../../format/sheets/columns.js';
-import { IMPORT_COLUMNS } from '../../limits.js';
+import { IMPORT_COLUMNS, PARTY_SIZE } from '../../limits.js';
 import { texts } from '../../texts/staff_texts.js';
+import { isNothing } from '../sheets/cell_reader.js';
 import { areAmounts, areNumbers } from '../sheets/lot_columns.js';
 import { ATTENDANCE, attendanceDoubts, findAttendance } from './attendance.js';
 import { findGuest } from './companions.js';
@@ -46,7 +47,7 @@ export const GUEST_COLUMNS = {
   ...POSTAL_COLUMNS,
 };
 
-/** @type {Fields[string]} Only the list of a sale has it. */
+/** @type {Fields[string]} Only the list of a sale has this column and the next. */
 export const TABLE_COLUMN = {
   label: texts.guests.table,
   names: ['table, table number, table no, table name, table assignment, assigned table, tisch, '
@@ -54,6 +55,19 @@ export const TABLE_COLUMN = {
   foreign: 'numéro de table, n° de table, n° table, mesa, número de mesa, n° de mesa, n° mesa, '
     + 'mesa n°, mesa asignada, tavolo, numero tavolo, numero del tavolo, n tavolo, n° tavolo, '
     + 'tavolo n, tafel, tafelnummer, tafel nr',
+};
+
+/** @type {Fields[string]} */
+export const PARTY_COLUMN = {
+  label: texts.guests.partySize,
+  fits: (values) => values.every((cell) => Number(cell) <= PARTY_SIZE || isNothing(cell)),
+  names: ['party size, group size, size of party, number in party, headcount, personenzahl',
+    'number of guests, no of guests, number of people, number of persons, number attending, '
+    + 'number of guests attending, guest count, total guests, people, persons, pax, personen, '
+    + 'anzahl personen, anzahl gäste, nombre de personnes, personnes, número de personas, '
+    + 'personas, numero di persone, persone, aantal personen',
+    'guests, gäste, seats, number of seats, plätze, tickets, number of tickets, quantity, qty, '
+    + 'anzahl, aantal'],
 };
 
 /**
@@ -79,7 +93,7 @@ export function refineGuestColumns(columns, isGuessed, fields) {
     wanted in fields && !columns.some(({ field }) => field === wanted));
   const tables = guessed.find((column) => column.field === null && mostlyMatch(column, TABLE));
   if (tables && lacks('table')) tables.field = 'table';
-  findAttendance(guessed);
+  const answers = findAttendance(guessed);
   const doubts = findPostalColumns(guessed, chosen);
   const isOpen = (/** @type {Column} */ column) => (
     (column.field !== null || !isPostal(column.name) || areEmails(column.values))
@@ -103,6 +117,7 @@ export function refineGuestColumns(columns, isGuessed, fields) {
     ...doubts, ...doubts.some(({ field }) => field === 'name') ? [] : nameDoubts(unknown, columns),
     ...anyOrNone(lacks('paddle') ? numbers.filter(areDistinct) : [], 'paddle'),
     ...anyOrNone(lacks('table') ? repeated : [], 'table'),
+    ...doubts.some(({ field }) => field === 'name') ? [] : answers,
     ...attendanceDoubts(lacks('attendance') ? guessed.filter(({ field }) => field === null) : []),
   ];
 }

@@ -1,11 +1,14 @@
 // Reads the lines of a guest list, and finds the account that each one means.
 
+import { formatWhole } from '../../format/locale.js';
+import { PARTY_SIZE } from '../../limits.js';
 import { nameProblem } from '../../state/identity.js';
 import { labelOf, paddleKey, paddleProblem, wordsOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { CellReader } from '../sheets/cell_reader.js';
 import { nameKey } from '../sheets/people.js';
-import { absenceReader, declines, isDeclineAlone } from './attendance.js';
+import { attendanceReader, declines, isDeclineAlone } from './attendance.js';
+import { oddLinesOf, readSections, TABLE_HEADING } from './guest_sections.js';
 import { mayBeHeading, ONLY_TOTAL, WITH_TOTAL } from './other_lines.js';
 import { NAME_PARTS, readAddress, readName } from './person_columns.js';
 import { postalReader } from './postal_address.js';
@@ -20,6 +23,8 @@ import { postalReader } from './postal_address.js';
  * @property {number | null} [limit]
  * @property {string} [address] the postal one
  * @property {string} [table]
+ * @property {number} [party_size]
+ * @property {boolean} [coming]
  */
 
 /**
@@ -28,7 +33,9 @@ import { postalReader } from './postal_address.js';
  * @property {Guest & {name: string}} guest
  * @property {string} skipped why the line is no guest, or ''
  * @property {string[]} warnings
- * @property {boolean} [isAbsent] the list says that the guest is not coming
+ * @property {string[]} absences why the guest may not be coming
+ * @property {boolean} [saysYes] a column says that she is
+ * @property {string} [table] of her heading
  * @property {Person} [account]
  * @property {Person} [releases] has the paddle, and gets another one in its own line
  */
@@ -44,7 +51,7 @@ const PLACEHOLDER = new RegExp('^(?:(?:tb[acd]|n\\. ?n\\.?|n/a|[?-]{1,9}|\\+ ?1|
   + '|introducé)(?: |$))+$', 'i');
 const DITTO =
   /^(?:["”〃]|-"-|ditt?o|dto\.|[ií]dem|(?:same )?as above|s\. ?o\.|(?:siehe|wie) oben)$/i;
-const HEADING = /^(?:table|tisch|mesa|tavolo|tafel) (?:\d+|\w)\b|:$|^[-=*#]|^\d+ (?:guests|gäste)/i;
+const HEADING = /:$|^[-=*#]|^\d+ (?:guests|gäste)/i;
 
 /**
  * @param {import('../sheets/cell_reader.js').SheetReader} sheet
@@ -56,12 +63,10 @@ export function readGuests(sheet, people, currency) {
   const grid = { ...sheet.grid, lines: withoutDittos(sheet.grid) };
   const all = grid.lines.map((line) => (
     readLine(new CellReader(sheet, line), postalAddressOf, currency)));
-  markAbsent(all, grid);
+  const odd = oddLinesOf(all);
+  readSections(sheet, all, odd);
+  readAttendance(sheet, all, grid);
   const lines = all.filter(({ skipped }) => !skipped);
-  const bare = lines.filter(({ cells }) => mayBeHeading(cells));
-  if (sheet.has('paddle') && 2 * bare.length < lines.length) {
-    for (const { warnings } of bare) warnings.push(texts.importing.mayBeHeading);
-  }
   const last = lines.at(-1);
   const sum = lines.slice(0, -1).reduce((all, { guest }) => all + (guest.limit ?? 0), 0);
   const isSum = lines.length > 2 && sum > 0 && Math.abs((last?.guest.limit ?? 0) - sum) < 0.005;
@@ -69,8 +74,10 @@ export function readGuests(sheet, people, currency) {
     last.warnings.push(texts.importing.mayBeTotal);
   }
   // A cancelled line must not claim an attending guest's account, address or paddle.
-  lines.sort((a, b) => Number(a.isAbsent) - Number(b.isAbsent));
+  lines.sort((a, b) => Number(isAbsent(a)) - Number(isAbsent(b)));
   findAccounts(lines, people);
+  for (const line of odd) if (!line.account) line.warnings.push(texts.importing.mayBeHeading);
+  checkAnswers(lines);
   checkRepeats(lines, people);
   checkPaddles(lines, people);
   return all;
@@ -93,22 +100,55 @@ function withoutDittos({ columns, lines }) {
   });
 }
 
+/** @param {GuestLine} line */
+export function isAbsent({ absences }) {
+  return absences.length > 0;
+}
+
 /**
- * Warns about the guests whose cells, or whose heading, say that they are not coming.
+ * Warns about the guests who may not be coming.
+ * @param {import('../sheets/cell_reader.js').SheetReader} sheet
  * @param {GuestLine[]} all
  * @param {import('../sheets/cell_reader.js').Grid} grid
  */
-function markAbsent(all, { columns, lines }) {
-  const absencesIn = absenceReader(columns);
-  let isBelowDeclined = false;
+function readAttendance(sheet, all, { lines }) {
+  const attendanceIn = attendanceReader(sheet);
   all.forEach((line, i) => {
-    if (line.skipped) isBelowDeclined = declines(line.cells.filled[0]);
-    const absences = absencesIn(lines[i]);
+    const { saysYes, absences } = attendanceIn(lines[i]);
     const [remark = ''] = /[([].*| [-–] .*/.exec(line.guest.name) ?? [];
-    if (isBelowDeclined || declines(remark)) absences.push(texts.importing.notComing);
-    line.isAbsent = absences.length > 0;
-    line.warnings.push(...absences);
+    line.saysYes = saysYes;
+    line.absences.push(...absences, ...declines(remark) ? [texts.importing.notComing] : []);
+    line.warnings.push(...line.absences);
   });
+}
+
+/**
+ * A form has a line for each time that somebody has answered, and not always the latest one last.
+ * @param {GuestLine[]} lines
+ */
+function checkAnswers(lines) {
+  const absent = new Map(lines.filter(isAbsent).map((line) => [nameKey(line.guest.name), line]));
+  for (const { guest, warnings } of lines.filter((line) => !isAbsent(line))) {
+    const other = absent.get(nameKey(guest.name));
+    const [own, others] = [guest, other?.guest].map((one) => one?.email?.toLowerCase());
+    if (other === undefined || (own && others && own !== others)) continue;
+    warnings.push(texts.importing.answersDiffer({ line: other.cells.line }));
+  }
+}
+
+/**
+ * Returns the reason why the guest may not be coming, which is a party of nobody.
+ * @param {CellReader} cells
+ * @param {GuestLine['guest']} guest
+ */
+function readPartySize(cells, guest) {
+  const text = cells.optionalText('party_size');
+  if (text === '0') return [texts.importing.notComing];
+  if (/^[1-9]\d*$/.test(text) && Number(text) <= PARTY_SIZE) guest.party_size = Number(text);
+  else if (text !== '') {
+    cells.refuse('party_size', texts.items.quantityWanted({ most: formatWhole(PARTY_SIZE) }));
+  }
+  return [];
 }
 
 /**
@@ -139,7 +179,7 @@ function readLine(cells, postalAddressOf, currency) {
   const [first] = cells.filled;
   const isKnown = guest.email !== undefined || /\d/.test(paddle);
   let skipped = '';
-  const isTitle = HEADING.test(first) || isDeclineAlone(first);
+  const isTitle = HEADING.test(first) || TABLE_HEADING.test(first) || isDeclineAlone(first);
   if (mayBeHeading(cells) && !guest.email && (guest.name === '' || isTitle)) {
     skipped = texts.importing.heading;
   }
@@ -149,7 +189,7 @@ function readLine(cells, postalAddressOf, currency) {
   // Only warn about a name with a word for a total in it: Ada Sum may be a real guest.
   const warnings = !isKnown && WITH_TOTAL.test(guest.name) ? [texts.importing.mayBeTotal] : [];
   if (PLACEHOLDER.test(guest.name)) warnings.push(texts.importing.nameWanted);
-  return { cells, guest, skipped, warnings };
+  return { cells, guest, skipped, warnings, absences: readPartySize(cells, guest) };
 }
 
 /** @param {string} name all words but the last are given names, as the first may be a title */

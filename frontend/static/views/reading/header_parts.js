@@ -1,7 +1,7 @@
 // Splits the header of a guest list into what the column holds and whose it is, as in
 // "Prénom du conjoint" or "Address 2 - City".
 
-import { searchable } from '../../state/auction.js';
+import { searchable } from '../../format/search.js';
 
 /** @typedef {import('../../format/sheets/columns.js').Column} Column */
 

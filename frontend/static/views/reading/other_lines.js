@@ -9,8 +9,8 @@ export const WITH_TOTAL = new RegExp(`^(?:${TOTAL})[\\s:]|\\s(?:${TOTAL}):?$`, '
  * Whether the line has only one cell, with a word in it.
  * @param {import('../sheets/cell_reader.js').CellReader} cells
  */
-export function mayBeHeading({ filled, isBroken }) {
-  return !isBroken && filled.length === 1 && /\p{L}{3}/u.test(filled[0]);
+export function mayBeHeading({ filled, isBroken, isEntry }) {
+  return !isBroken && !isEntry && filled.length === 1 && /\p{L}{3}/u.test(filled[0]);
 }
 
 /**

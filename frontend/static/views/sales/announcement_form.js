@@ -1,12 +1,13 @@
 // The form of a sale's public page, beside a preview of it.
 
+import { readItems } from '../../connection/items.js';
 import { Loader } from '../../connection/loader.js';
 import { readSale } from '../../connection/reads.js';
-import { editSale } from '../../connection/staff_requests.js';
+import { editSale, saveItem } from '../../connection/staff_requests.js';
 import { formatForField } from '../../format/amounts.js';
 import { localTimeOf, readLocalTime } from '../../format/dates.js';
 import { bytesOf } from '../../format/text.js';
-import { DESCRIPTION_BYTES, PLACE_BYTES } from '../../limits.js';
+import { DESCRIPTION_BYTES, PLACE_BYTES, USUAL_EVENT_SECONDS } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { button, textInput, TimeField } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
@@ -22,8 +23,8 @@ import { askToMailGuests } from '../ticketing/guest_mail.js';
 import { SponsorFields } from './sponsor_fields.js';
 
 /**
- * @typedef {Pick<Api.Sale, 'cover' | 'starts_at' | 'place' | 'goal' | 'description' | 'sponsors'>}
- *   Entries
+ * @typedef {Pick<Api.Sale, 'cover' | 'starts_at' | 'ends_at' | 'place' | 'goal' | 'description'
+ *   | 'sponsors'>} Entries
  */
 
 export class AnnouncementForm {
@@ -35,6 +36,8 @@ export class AnnouncementForm {
   #before = {};
   #cover = new PictureField(texts.announcing.cover, 'photograph');
   #start = new TimeField(texts.announcing.start, 'starts_at', texts.announcing.startHint);
+  #end = new TimeField(texts.announcing.end, 'ends_at', texts.announcing.endHint);
+  #seconds = USUAL_EVENT_SECONDS; // the end follows a change of the start at this distance
   #place = new Field(texts.announcing.place, textInput('place'));
   #story = new Field(texts.announcing.story, element('textarea', { name: 'description', rows: 8 }),
     texts.announcing.storyHint);
@@ -42,8 +45,8 @@ export class AnnouncementForm {
   #sponsors = new SponsorFields();
   #tell = button(texts.ticketing.mail, () => this.#mailGuests());
   #form = element('form', { className: 'house-form', noValidate: true }, this.#cover.root,
-    element('div', { className: 'field-row' }, this.#start.root, this.#place.root),
-    this.#story.root, this.#goal.root, this.#sponsors.root,
+    element('div', { className: 'field-row' }, this.#start.root, this.#end.root),
+    this.#place.root, this.#story.root, this.#goal.root, this.#sponsors.root,
     element('div', { className: 'form-end' },
       element('button', { className: 'button button-primary', textContent: texts.selling.save }),
       this.#tell, statusLine()));
@@ -69,6 +72,12 @@ export class AnnouncementForm {
           this.#reach),
         element('div', { className: 'event' }, this.#intro.root, this.#sponsorList.root)));
     this.root = element('div', { className: 'view' }, this.#unsaved.root, this.#body);
+    this.#start.control.addEventListener('input', () => {
+      const { at } = readLocalTime(this.#start.value);
+      if (this.#end.root.hidden) return;
+      this.#end.control.value = at ? localTimeOf(at + this.#seconds) : '';
+    });
+    this.#end.control.addEventListener('input', () => this.#noteLength());
     this.#form.addEventListener('input', () => this.#drawPreview());
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();
@@ -92,9 +101,14 @@ export class AnnouncementForm {
   /** @param {Api.Sale} sale */
   #fill(sale) {
     this.#sale = sale;
-    for (const field of [this.#start, this.#place, this.#story, this.#goal]) field.clear();
+    for (const field of [this.#start, this.#end, this.#place, this.#story, this.#goal]) {
+      field.clear();
+    }
     this.#cover.hash = sale.cover ?? null;
     this.#start.control.value = sale.starts_at ? localTimeOf(sale.starts_at) : '';
+    this.#end.control.value = sale.ends_at ? localTimeOf(sale.ends_at) : '';
+    this.#end.root.hidden = sale.ends_at === undefined;
+    this.#noteLength();
     this.#place.control.value = sale.place ?? '';
     this.#story.control.value = sale.description ?? '';
     this.#goal.control.value = sale.goal ? formatForField(sale.goal, sale.currency) : '';
@@ -108,6 +122,13 @@ export class AnnouncementForm {
     this.#drawPreview();
   }
 
+  /** The seconds from the start to the end; NaN if the form lacks one of them. */
+  get #length() {
+    return Number(readLocalTime(this.#end.value).at) - Number(readLocalTime(this.#start.value).at);
+  }
+
+  #noteLength() { this.#seconds = this.#length > 0 ? this.#length : USUAL_EVENT_SECONDS; }
+
   /**
    * The form's current values. A value that cannot be parsed counts as empty.
    * @param {Api.Sale} sale
@@ -116,6 +137,7 @@ export class AnnouncementForm {
   #entriesIn({ currency }) {
     return {
       cover: this.#cover.hash, starts_at: readLocalTime(this.#start.value).at ?? null,
+      ends_at: readLocalTime(this.#end.value).at ?? null,
       place: this.#place.value.trim() || null, goal: this.#goal.peek({ currency }) || null,
       description: this.#story.value.trim(), sponsors: this.#sponsors.sponsors,
     };
@@ -135,6 +157,8 @@ export class AnnouncementForm {
       field.showProblem(bytesOf(field.value.trim()).length > most ? texts.selling.tooLong : null));
     const isRight = [
       this.#cover.check(), this.#start.read(0) !== undefined, isShort(this.#place, PLACE_BYTES),
+      this.#end.read(0) !== undefined
+        && this.#end.showProblem(this.#length <= 0 ? texts.announcing.endWanted : null),
       isShort(this.#story, DESCRIPTION_BYTES),
       readOptional(this.#goal, this.#sale?.currency ?? null) !== undefined, this.#sponsors.check(),
     ].every(Boolean);
@@ -153,7 +177,10 @@ export class AnnouncementForm {
       const before = new Map(Object.entries(this.#before));
       const changes = Object.entries(this.#entriesIn(sale))
         .filter(([name, value]) => JSON.stringify(value) !== JSON.stringify(before.get(name)));
-      return changes.length === 0 ? sale : editSale(sale.id, Object.fromEntries(changes), onRetry);
+      if (changes.length === 0) return sale;
+      const saved = await editSale(sale.id, Object.fromEntries(changes), onRetry);
+      await moveTicketOffers(sale, saved, onRetry);
+      return saved;
     }, (saved) => {
       if (saved === null) return texts.announcing.notSaved;
       if (saved.id === this.#id) {
@@ -171,6 +198,20 @@ export class AnnouncementForm {
     if (words === null) return;
     this.#tell.hidden = true;
     this.#status.show(words, 'done');
+  }
+}
+
+/**
+ * Tickets that were on sale until the event's beginning stay on sale until its new one.
+ * @param {Api.Sale} before
+ * @param {Api.Sale} after
+ * @param {OnRetry} onRetry
+ */
+async function moveTicketOffers({ id, starts_at: former }, { starts_at: start }, onRetry) {
+  if (!former || former === start) return;
+  for (const item of await readItems(id)) {
+    if (item.on_sale_until !== former) continue;
+    await saveItem(id, item.id, { on_sale_until: start }, onRetry);
   }
 }
 

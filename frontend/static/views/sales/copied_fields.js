@@ -32,6 +32,7 @@ export const SALE_DECISIONS = {
   cover: COPIED,
   place: COPIED,
   starts_at: { leftOut: 'The next event has another date.', exceptInRehearsal: true },
+  ends_at: { leftOut: 'The next event has another date.', exceptInRehearsal: true },
   goal: COPIED,
   sponsors: COPIED,
   card_limit: COPIED,
@@ -63,6 +64,7 @@ export const ITEM_DECISIONS = {
   admits: COPIED,
   seats: COPIED,
   available_after_close: COPIED,
+  on_sale_until: { leftOut: 'The next event has another date.', exceptInRehearsal: true },
 };
 
 /**

@@ -24,7 +24,16 @@ import { amountNotation, dayNotation, doubtfulSignOf } from './notation.js';
 
 /**
  * How the file writes numbers, days and the names of columns, if the user has said so.
- * @typedef {{decimal?: string | null, order?: string | null, hasNames?: boolean}} Answers
+ * `ticked` has her choices for each Ticking.
+ * @typedef {{decimal?: string | null, order?: string | null, hasNames?: boolean,
+ *   ticked?: Record<string, string[]>}} Answers
+ */
+/**
+ * A question whose answer is any number of its texts. `count` is the number of lines with a text.
+ * @typedef {object} Ticking
+ * @property {string} key
+ * @property {string} words
+ * @property {{text: string, count: number, isTicked: boolean}[]} choices
  */
 /** @typedef {{words: string, choices: {words: string, answer: Answers}[]}} Question */
 
@@ -68,6 +77,8 @@ export class SheetReader {
   #columns = new Map();
   /** @type {Question | null} the first one */
   question = null;
+  /** @type {Ticking[]} */
+  tickings = [];
 
   /**
    * @param {Grid} grid
@@ -104,6 +115,20 @@ export class SheetReader {
 
   /** @param {string} field */
   has(field) { return this.#columns.has(field); }
+
+  /**
+   * Returns the ticked texts. Until the user has changed them, these are the proposed ones.
+   * @param {string} key
+   * @param {string} words
+   * @param {{text: string, count: number, isProposed: boolean}[]} choices
+   */
+  askToTick(key, words, choices) {
+    const ticked = new Set(this.answers.ticked?.[key]
+      ?? choices.filter(({ isProposed }) => isProposed).map(({ text }) => text));
+    this.tickings.push(
+      { key, words, choices: choices.map((one) => ({ ...one, isTicked: ticked.has(one.text) })) });
+    return ticked;
+  }
 }
 
 export class CellReader {
@@ -126,6 +151,7 @@ export class CellReader {
     this.#cells = line.cells;
     this.#looks = line.looks ?? {};
     this.line = line.number;
+    this.isEntry = line.isEntry === true;
     this.filled = filledCells(line).map(String);
     if (line.hasOpenQuote) this.problems.push(texts.importing.openQuote);
     else this.#checkShape();

@@ -21,6 +21,7 @@ import { RowTable } from './row_table.js';
 import { stopsImport } from './server_lots.js';
 import { excessOf, sheetsOfFile, sheetsOfText } from './sheet_files.js';
 import { listed, Summary } from './summary.js';
+import { TickingPanel } from './ticking_panel.js';
 
 /** @typedef {import('../../format/sheets/columns.js').Doubt} Doubt */
 /** @typedef {import('../../format/sheets/csv_lines.js').Sheet} Sheet */
@@ -62,7 +63,8 @@ import { listed, Summary } from './summary.js';
  * @property {import('../../format/sheets/columns.js').JoinHeader} [joinHeader]
  * @property {() => Promise<void>} load reads what the server has
  * @property {(grid: Grid, answers: import('./cell_reader.js').Answers) => {rows: Planned[],
- *   question: import('./cell_reader.js').Question | null, note?: string, isBlocked?: boolean}} plan
+ *   question: import('./cell_reader.js').Question | null, note?: string, isBlocked?: boolean,
+ *   tickings?: import('./cell_reader.js').Ticking[]}} plan
  * @property {(rows: Planned[]) => string[][]} facts for the summary, each with its name
  * @property {(created: number, changed: number) => string} actionWords
  * @property {(count: number, rows: Planned[]) => string} [consentWords]
@@ -132,6 +134,10 @@ export class ImportForm {
     this.preview();
   });
   #question = element('p', { className: 'import-question data', hidden: true });
+  #tickings = new TickingPanel((key, ticked) => {
+    this.#answers.ticked = { ...this.#answers.ticked, [key]: ticked };
+    this.preview();
+  });
   #hasNames = check('has_names', texts.importing.hasNames);
   /** @type {import('./summary.js').Grid | null} */
   #grid = null;
@@ -144,7 +150,7 @@ export class ImportForm {
   /** @param {Kind<Planned>} kind */
   constructor(kind, id = 'import-form') {
     this.#kind = kind;
-    this.#table = new RowTable(kind.columns);
+    this.#table = new RowTable(() => kind.columns);
     this.#problem.setAttribute('role', 'alert');
     this.#sheet.root.hidden = true;
     this.#consent.root.hidden = true;
@@ -174,6 +180,7 @@ export class ImportForm {
       this.#hasNames.root,
       this.#columns.root,
       this.#question,
+      this.#tickings.root,
       this.#table.root,
       this.#consent.root,
       this.#summary.root,
@@ -343,13 +350,14 @@ export class ImportForm {
        });
     } else if (sheet !== undefined && grid.lines.length === 0) problem = texts.importing.noLines;
     setText(this.#problem, problem);
-    const { rows = [], question = null, note = '', isBlocked = false } = (
+    const { rows = [], question = null, note = '', isBlocked = false, tickings = [] } = (
       isReadable && lacking.length === 0 ? this.#kind.plan(grid, this.#answers) : {});
     this.#rows = rows;
     this.#columns.show(isReadable ? grid.columns : [], fields, note);
     if (grid.isUnsure && grid.head !== null) this.#ask(undefined, namesQuestion(grid.head));
     else this.#ask(isReadable ? doubts[0] : undefined, question);
     this.#isHeld = isBlocked || grid.isUnsure || doubts.length > 0;
+    this.#tickings.show(doubts.length > 0 ? [] : tickings);
     this.#table.show(rows, this.#results);
     this.#drawButton();
   }
@@ -468,7 +476,7 @@ export class ImportForm {
     const finish = ({ line }, result) => {
       this.#results.set(line, result);
       const { size } = this.#results;
-      if (count < 1_000 || size % 100 === 0) {
+      if (count <= 1_000 || size % 100 === 0) {
         this.#status.show(
           texts.importing.progress({ done: formatWhole(size), all: formatWhole(count) }),
           'waiting',

@@ -1,6 +1,7 @@
 // The columns of a catalogue, under the names that people and other products give them.
 
 import { nameTest } from '../../format/sheets/columns.js';
+import { bytesOf } from '../../format/text.js';
 import { fieldsOfKind, LOT_FIELDS, NOTES } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
 import { isAmount, isNothing, nameOf } from './cell_reader.js';
@@ -78,6 +79,11 @@ export const LOT_COLUMNS = {
         + 'objekt, artikel, gegenstand',
       'name', 'lot, los', 'description, item description, lot description, beschreibung',
     ],
+  },
+  artist: {
+    label: texts.importing.artist,
+    names: ['artist, artist name, maker, creator, painter, künstler, künstlerin, urheber'],
+    foreign: 'artiste, artista, kunstenaar',
   },
   starting_bid: {
     label: texts.selling.start,
@@ -251,6 +257,10 @@ export function refineLotColumns(columns, isGuessed, isAccount) {
     columns.find((column) => column.field === wanted && isGuessed(column)));
   const has = (/** @type {string} */ wanted) => columns.some(({ field }) => field === wanted);
   const description = guessed('description');
+  const number = guessed('lot_number');
+  const isTooLong = (/** @type {Cell} */ cell) => (
+    bytesOf(bareNumber(String(cell))).length > LOT_FIELDS.lot_number.bytes);
+  if (number?.values.length && number.values.every(isTooLong)) number.field = null;
   if (description && !has('name')) description.field = 'name';
   const reserve = guessed('reserve');
   const start = reserve === undefined || has('starting_bid') ? []

@@ -1,6 +1,6 @@
 // Finds the account that a cell names: by its paddle, its number, its address or its whole name.
 
-import { searchable } from '../../state/auction.js';
+import { searchable } from '../../format/search.js';
 import { holderOf, labelOf, paddleKey, wordsOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { addTo } from './picture_files.js';

@@ -39,7 +39,7 @@ export class RowTable {
     this.#more,
   );
 
-  /** @param {{name: string, isNumber?: boolean}[]} columns the first one names the row */
+  /** @param {() => {name: string, isNumber?: boolean}[]} columns the first one names the row */
   constructor(columns) {
     this.#columns = columns;
     this.#table.setAttribute('role', 'region');
@@ -85,7 +85,7 @@ export class RowTable {
     }));
     const head = [
       { name: texts.importing.line },
-      ...this.#columns,
+      ...this.#columns(),
       { name: texts.importing.result },
     ].map(({ name, isNumber }) =>
       element('th', { scope: 'col', textContent: name, className: isNumber ? 'number' : '' }),
@@ -120,7 +120,7 @@ export class RowTable {
         textContent: row.line === null ? '' : formatWhole(row.line),
       }),
       element('th', { scope: 'row', className: 'data', textContent: shortened(title, TEXT_SHOWN) }),
-      ...this.#columns.slice(1).map(({ isNumber }, i) =>
+      ...this.#columns().slice(1).map(({ isNumber }, i) =>
         element('td', {
           textContent: others[i] ?? '',
           className: isNumber ? 'number' : 'data',

@@ -5,6 +5,7 @@ import { button } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { showStatus, statusLine } from '../../parts/form_status.js';
 import { texts } from '../../texts/staff_texts.js';
+import { isOfferOver } from '../items/item_progress.js';
 import { askToMailGuests } from './guest_mail.js';
 import { askToReleaseTickets } from './ticket_release.js';
 import { askForTicketSettings, lacksWayToPay } from './ticket_settings.js';
@@ -66,7 +67,9 @@ export class TicketPanel {
     const { isOpenMode, mayRegister } = this.#identity;
     const names = tickets.filter((ticket) => !ticket.available_in_preview)
       .map(({ name }) => name).join(', ');
+    const over = tickets.filter((one) => isOfferOver(sale, one)).map(({ name }) => name).join(', ');
     return [
+      over !== '' && texts.ticketing.over({ names: over }),
       sale.state === 'PREVIEW' && names !== '' && texts.ticketing.notOnSale({ names }),
       lacksWayToPay(sale) && tickets.some(({ price }) => price) && texts.ticketing.noWayToPay,
       !isOpenMode && !mayRegister && texts.ticketing.noSignUp,

@@ -1,5 +1,6 @@
 // Releases the seats that guests who are not approved have taken without paying.
 
+import { notifyField } from '../../connection/ticket_mails.js';
 import { salePath, write } from '../../connection/writes.js';
 import { check } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
@@ -40,15 +41,15 @@ function confirmRelease(saleId, kinds, count) {
   const action = texts.ticketing.releaseSeats({ count });
   return askAndSend({
     title: `${action}?`, action, danger: true, content: [texts.ticketing.releaseWarning],
-    send: async (_, onRetry) => (
-      texts.ticketing.released({ count: await release(saleId, { kinds }, onRetry) })),
+    send: async (_, onRetry) => texts.ticketing.released(
+      { count: await release(saleId, { kinds, ...await notifyField(saleId) }, onRetry) }),
   });
 }
 
 /**
  * Resolves with the number of seats.
  * @param {string} saleId
- * @param {{kinds: string[], preview?: true}} fields
+ * @param {{kinds: string[], preview?: true, notify?: true}} fields
  * @param {OnRetry} onRetry
  */
 async function release(saleId, fields, onRetry) {

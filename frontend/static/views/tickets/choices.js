@@ -9,7 +9,7 @@ import { element, newId, setText } from '../../parts/element.js';
 import { Story } from '../../parts/paragraphs.js';
 import { texts } from '../../texts/texts.js';
 import {
-  costOf, isAvailable, levelTextOf, priceWords, stockWords, unitsLeft,
+  costOf, isAvailable, levelTextOf, priceWords, stockWords, unavailableWords, unitsLeft,
 } from '../items/item_progress.js';
 
 /** @typedef {import('./order.js').Line} Line */
@@ -102,7 +102,7 @@ class QuantityRow {
       seats > 1 && texts.tickets.seats({ count: seats }),
       (item.left !== undefined || left === 0) && stockWords({ ...item, left }),
       perBuyer && texts.items.most({ count: formatWhole(perBuyer) }),
-      !isOffered && texts.items.later,
+      unavailableWords(sale, item),
     ].filter(Boolean).join(' · '));
     this.#story.draw(item.description ?? '');
     this.#story.root.hidden = !item.description;

@@ -12,8 +12,9 @@ import { saleHashOf } from '../../parts/sale_words.js';
 import { sumOfLines } from '../../state/fees.js';
 import { texts } from '../../texts/texts.js';
 import { goToPayOrder } from '../items/held_order.js';
-import { isAppeal, isAvailable, unitsLeft } from '../items/item_progress.js';
+import { isAppeal, isAvailable, isOfferOver, unitsLeft } from '../items/item_progress.js';
 import { leaveThanks } from '../items/thanks.js';
+import { keepTypedName } from './typed_name.js';
 
 /**
  * The amount includes tax only if the item's price does.
@@ -82,6 +83,7 @@ export class Order {
     const sale = this.#sale;
     const lines = this.#lines;
     const seats = lines.reduce((sum, { item, quantity }) => sum + quantity * (item.seats ?? 0), 0);
+    if (lines.some(({ item }) => isOfferOver(sale, item))) return texts.items.offerOver;
     if (lines.some(({ item }) => !isAvailable(sale, item))) return texts.items.notOpen;
     if (seats > (sale.seats_left ?? seats)
       || lines.some(({ item, quantity }) => quantity > unitsLeft(sale, item))) {
@@ -97,9 +99,10 @@ export class Order {
   /**
    * Places the order, and goes to the card page or to the result. Throws a RequestError.
    * @param {Options} options
+   * @param {string} typedName in the form; '' if it has not asked
    * @param {OnRetry} onRetry
    */
-  async place(options, onRetry) {
+  async place(options, typedName, onRetry) {
     const hasTicketPage = this.isOfTickets && this.#identity.account !== null;
     const result = saleHashOf(this.#sale, hasTicketPage ? 'ticket' : 'give');
     const { order, orders = [], url } = await this.#send(options, result, onRetry)
@@ -107,8 +110,10 @@ export class Order {
         if (error instanceof RequestError) error.message = this.#refusalOf(error);
         throw error;
       }).finally(() => updateIdentity(this.#identity));
+    const ids = (order ? [order] : orders).map(({ id }) => id);
+    if (hasTicketPage) keepTypedName(this.#identity, this.#sale.id, ids, typedName);
     if (url) {
-      goToPayOrder(this.#sale.id, (order ? [order] : orders).map(({ id }) => id), url, result);
+      goToPayOrder(this.#sale.id, ids, url, result);
       return;
     }
     if (!hasTicketPage) leaveThanks(this.#lines, this.#sale.currency);
@@ -137,13 +142,13 @@ export class Order {
       keep_card: keepsCardUpTo > 0 ? { up_to: keepsCardUpTo } : undefined,
     };
     if (paysNow) return askForCardPage(path, { ...fields, pay_now: true }, returnHash, onRetry);
-    await write('POST', path, fields, onRetry);
-    return {};
+    return (await write('POST', path, fields, onRetry)).answer;
   }
 
   /** @param {RequestError} error */
   #refusalOf({ code, message }) {
     if (code === 'sale_state') return texts.items.notOpen;
+    if (code === 'offer_over') return texts.items.offerOver;
     if (code === 'over_capacity') return texts.items.tooFew;
     if (code === 'too_many_seats') return texts.tickets.tooMany;
     if (code !== 'over_limit') return message;

@@ -15,7 +15,9 @@ import { saleNameOf, whenAndWhere } from '../../parts/sale_words.js';
 import { TicketLink } from '../../parts/ticket_link.js';
 import { texts } from '../../texts/texts.js';
 import { HeldOrder } from '../items/held_order.js';
-import { isAppeal, isAvailable, isTicket, stockWords, unitsLeft } from '../items/item_progress.js';
+import {
+  isAppeal, isAvailable, isOfferOver, isTicket, stockWords, unitsLeft,
+} from '../items/item_progress.js';
 import { BuyerFields } from './buyer_fields.js';
 import { GiftAmount, Quantities } from './choices.js';
 import { CodeScreen } from './code_screen.js';
@@ -27,6 +29,7 @@ import { PaymentChoice } from './payment_choice.js';
  * @typedef {object} Wish
  * @property {Order['content'] | null} content null if she must first wait for the approval
  * @property {import('./order.js').Options} options
+ * @property {string} [typedName]
  */
 
 export class OrderPage {
@@ -164,7 +167,9 @@ export class OrderPage {
     if (this.#mustSettleHeld) return texts.card.otherHeld;
     const items = this.#offered.filter((item) => isAvailable(sale, item));
     if (items.length === 0) {
-      return this.#isOfTickets ? texts.tickets.notOnSale : texts.items.notOpen;
+      if (this.#isOfTickets) return texts.tickets.notOnSale;
+      return this.#offered.some((item) => isOfferOver(sale, item)) ? texts.items.offerOver
+        : texts.items.notOpen;
     }
     return items.some((item) => unitsLeft(sale, item) > 0) ? ''
       : stockWords({ ...items.find(({ held }) => held) ?? items[0], left: 0 });
@@ -216,6 +221,8 @@ export class OrderPage {
     }
     // The code confirms exactly what the button has said, whatever changes in the meantime.
     const wish = {
+      typedName: this.#buyer.isAsking || this.#address.query.has('name')
+        ? this.#buyer.name.value.trim() : '',
       content: order.needsApproval ? null : order.content,
       options: { paysNow, keepsCardUpTo, showsName: choice.showsName },
     };
@@ -248,7 +255,7 @@ export class OrderPage {
    * @param {Wish} wish
    * @param {OnRetry} onRetry
    */
-  async #place({ content, options }, onRetry) {
+  async #place({ content, options, typedName = '' }, onRetry) {
     const { identity } = this.#model;
     const order = content && new Order(identity, content.sale, content.lines, this.#isOfTickets);
     await this.#buyer.saveName(onRetry);
@@ -256,7 +263,7 @@ export class OrderPage {
     if (order === null || this.#mustSettleHeld) return;
     this.#isPlacing = true;
     try {
-      await order.place(options, onRetry);
+      await order.place(options, typedName, onRetry);
     } catch (error) {
       this.#isPlacing = false;
       this.#refresh();

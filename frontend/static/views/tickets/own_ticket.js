@@ -5,6 +5,7 @@ import { readCodes, readSale } from '../../connection/reads.js';
 import { salePath } from '../../connection/writes.js';
 import { hashOf } from '../../parts/router.js';
 import { sumOfLines } from '../../state/fees.js';
+import { enterTypedName } from './typed_name.js';
 
 /**
  * @typedef {object} Ticket
@@ -38,6 +39,7 @@ export async function readTicket(saleId, account) {
     gross === undefined ? line : { ...line, amount: gross, price_includes_tax: true }));
   const valid = seats.filter(({ state }) => state !== 'returned')
     .sort((a, b) => Number(b.own) - Number(a.own));
+  await enterTypedName(saleId, valid);
   return {
     sale, qr, balance, seats: valid, hasReturns: valid.length < seats.length,
     total: sumOfLines(priced, sale.currency).total,

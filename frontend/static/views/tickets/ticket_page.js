@@ -9,7 +9,9 @@ import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { hashOf } from '../../parts/router.js';
-import { listHashOf, saleHashOf, saleNameOf, whenAndWhere } from '../../parts/sale_words.js';
+import {
+  listHashOf, offersTickets, saleHashOf, saleNameOf, whenAndWhere,
+} from '../../parts/sale_words.js';
 import { texts } from '../../texts/texts.js';
 import { HeldOrder } from '../items/held_order.js';
 import { BuyerFields } from './buyer_fields.js';
@@ -88,11 +90,11 @@ export class TicketPage {
     this.#buyer.draw({ needsAccount: true, needsName: false });
     this.#submit.hidden = this.#buyer.mustLeave;
     this.#held.draw();
-    setText(this.#heading,
-      hasSeats && account?.name ? texts.tickets.seeYou({ name: account.name }) : this.title);
+    const name = this.#ticket?.seats.find(({ own }) => own)?.name ?? account?.name;
+    setText(this.#heading, hasSeats && name ? texts.tickets.seeYou({ name }) : this.title);
     const explains = !hasSeats && !this.#held.isPending;
     setText(this.#note, explains ? this.#whyNoTicket() : '');
-    this.#buy.hidden = !explains || !this.#ticket?.sale.sells_tickets;
+    this.#buy.hidden = !explains || this.#ticket === null || !offersTickets(this.#ticket.sale);
     this.#sheet.root.hidden = !hasSeats;
   }
 

@@ -1,0 +1,65 @@
+// Reads the headings of a guest list: tables, and groups such as "Waiting list".
+
+import { texts } from '../../texts/staff_texts.js';
+import { declines } from './attendance.js';
+import { mayBeHeading } from './other_lines.js';
+
+/** @typedef {import('./guest_lines.js').GuestLine} GuestLine */
+
+const TABLE_WORD = '(?:table|tisch|mesa|tavolo|tafel)';
+export const TABLE_HEADING = new RegExp(
+  `^${TABLE_WORD}(?: ?(?:(?:n[or°º]?\\.?|#) ?)?(\\d+[a-z]?)| ([a-z]\\d*))\\b`, 'i');
+const WITH_TABLE_WORD = new RegExp(`${TABLE_WORD}\\b`, 'i');
+
+/** @type {((line: GuestLine) => boolean)[]} what a heading can have, and a guest seldom has */
+const SHAPES = [
+  ({ cells }) => cells.filled.length === 1,
+  ({ guest: { name } }) => /\d/.test(name),
+  ({ guest: { name } }) => name === name.toUpperCase() && name !== name.toLowerCase(),
+];
+
+/**
+ * The lines of one cell whose shape differs from that of the guests. Each may be a heading.
+ * @param {GuestLine[]} all
+ */
+export function oddLinesOf(all) {
+  const lines = all.filter(({ skipped }) => !skipped);
+  const rare = SHAPES.filter((has) => 2 * lines.filter(has).length <= lines.length);
+  const hasTables = all.some((line) => line.skipped && TABLE_HEADING.test(line.cells.filled[0]));
+  return new Set(lines.filter((line) => mayBeHeading(line.cells) && !line.guest.email
+    && (rare.some((has) => has(line)) || (hasTables && WITH_TABLE_WORD.test(line.guest.name)))));
+}
+
+/**
+ * Gives each guest the table of her heading, and a warning if her heading is not that of the guests
+ * who are coming. An odd line begins a group only in a list that begins with one, since it may as
+ * well be a guest without an address.
+ * @param {import('../sheets/cell_reader.js').SheetReader} sheet
+ * @param {GuestLine[]} all
+ * @param {Set<GuestLine>} odd
+ */
+export function readSections(sheet, all, odd) {
+  const isGrouped = all.length > 0 && (odd.has(all[0]) || all[0].skipped !== '');
+  /** @type {Map<string, GuestLine[]>} */
+  const groups = new Map();
+  let [heading, table] = ['', ''];
+  for (const line of all) {
+    const [text] = line.cells.filled;
+    const [, number, letter] = (line.skipped && TABLE_HEADING.exec(text)) || [];
+    if (number ?? letter) table = number ?? letter;
+    else if (odd.has(line) && table && WITH_TABLE_WORD.test(text)) table = '';
+    else if (line.skipped === texts.importing.heading || (odd.has(line) && isGrouped && !table)) {
+      [heading, table] = [text, ''];
+    } else if (!line.skipped) {
+      line.table = table;
+      if (heading) groups.set(heading, groups.get(heading) ?? []).get(heading)?.push(line);
+    }
+  }
+  const choices = [...groups].map(([text, { length }], i) => (
+    { text, count: length, isProposed: i === 0 && isGrouped && !declines(text) }));
+  const coming = choices.every(({ isProposed }) => isProposed) ? new Set(groups.keys())
+    : sheet.askToTick('headings', texts.importing.whichSections, choices);
+  for (const [text, lines] of [...groups].filter(([name]) => !coming.has(name))) {
+    for (const line of lines) line.absences.push(texts.importing.belowHeading({ heading: text }));
+  }
+}

@@ -1,0 +1,36 @@
+// Shows the different texts of a column, and lets the user tick those that mean yes.
+
+import { formatWhole } from '../../format/locale.js';
+import { shortened } from '../../format/text.js';
+import { TEXT_SHOWN } from '../../limits.js';
+import { check } from '../../parts/controls.js';
+import { element } from '../../parts/element.js';
+
+export class TickingPanel {
+  #onChange;
+  root = element('div', { className: 'import-tickings', hidden: true });
+
+  /** @param {(key: string, ticked: string[]) => void} onChange */
+  constructor(onChange) {
+    this.#onChange = onChange;
+  }
+
+  /** @param {import('./cell_reader.js').Ticking[]} tickings */
+  show(tickings) {
+    const focused = document.activeElement?.getAttribute('name');
+    this.root.hidden = tickings.length === 0;
+    this.root.replaceChildren(...tickings.map(({ key, words, choices }) => {
+      const boxes = choices.map(({ text, count, isTicked }, i) => (
+        check(`${key} ${i}`, `${shortened(text, TEXT_SHOWN)} (${formatWhole(count)})`, isTicked)));
+      const group = element('fieldset', { className: 'data' },
+        element('legend', { textContent: words }), ...boxes.map(({ root }) => root));
+      group.addEventListener('input', (/** @type {Event} */ event) => {
+        event.stopPropagation();
+        const ticked = choices.filter((_, i) => boxes[i].control.checked);
+        this.#onChange(key, ticked.map(({ text }) => text));
+      });
+      return group;
+    }));
+    [...this.root.querySelectorAll('input')].find(({ name }) => name === focused)?.focus();
+  }
+}
