@@ -269,6 +269,12 @@ TEST_CASE("coming: a marked party takes room until a seat replaces its mark") {
         g.book_seats(2, "#2");
         coming = 6;
     }
+    SUBCASE("her returned ticket is valid again") {
+        g.enter({.account = 2, .removes = true});
+        g.accept(g.give_back(4));
+        g.enter({.account = 1, .is_coming = true});
+        g.accept(RemoveInvoiceLine{g.id, "#1", g.party().last_free_line});
+    }
     SUBCASE("she becomes a companion") {
         g.accept(g.change(2, {.account = 2}));
     }
@@ -325,6 +331,17 @@ TEST_CASE("tickets: a change of seats is mailed once to each buyer, and only on 
     CHECK(g.send(ChangeGuests{g.id, {{.account = 2, .sends_ticket = true}}}) ==
           OutcomeCode::no_ticket);
     CHECK(mails() == 4);
+}
+
+TEST_CASE("tickets: the book keeps a limited number of requests to send them again") {
+    DoorBook g;
+    AuctionBook book = AuctionBook::deserialize(g.book.serialize());
+    const Command again{.action = ChangeGuests{g.id, {{.account = 1, .sends_ticket = true}}}};
+    for (std::size_t count = 0; count < limits::max_ticket_entries; ++count) {
+        REQUIRE(book.apply(again, book.last_index() + 1).outcome.code == OutcomeCode::accepted);
+    }
+    CHECK(book.apply(again, book.last_index() + 1).outcome.code ==
+          OutcomeCode::too_many_ticket_mails);
 }
 
 TEST_CASE("seats: those of a scope equal those of the whole sale, and so does the cached count") {

@@ -231,7 +231,7 @@ OutcomeCode record_arrival(Sale& sale, const Seating& seating, const AccountTabl
 void change_guests_and_seats(Sale& sale, const AccountTable& accounts,
                              const std::vector<GuestChange>& changes) {
     sale.guests.apply(changes);
-    unmark_seated(sale, accounts, scope_of(changes).accounts);
+    unmark_seated(sale, accounts, scope_of(changes));
     std::set<AccountNumber> absent;
     for (const GuestChange& change : changes) {
         if (change.removes || !change.is_checked_in.value_or(true)) absent.insert(change.account);
@@ -243,16 +243,13 @@ void change_guests_and_seats(Sale& sale, const AccountTable& accounts,
     }
 }
 
-void unmark_seated(Sale& sale, const AccountTable& accounts, std::set<AccountNumber> holders) {
-    std::erase_if(holders, [&sale](AccountNumber number) {
-        const Guest* const guest = sale.guests.find(number);
-        return guest == nullptr || !guest->is_coming;
-    });
-    if (holders.empty()) return;
-    const Seating seating(sale, accounts, SeatScope{holders});
-    for (const AccountNumber number : holders) {
-        if (seating.used_by(number).empty()) continue;
-        sale.guests.apply({{.account = number, .is_coming = false}});
+void unmark_seated(Sale& sale, const AccountTable& accounts, const SeatScope& scope) {
+    if (sale.guests.marked_people() == 0) return;
+    const Seating seating(sale, accounts, scope);
+    for (const Seat& seat : seating.all()) {
+        const Guest* const guest = sale.guests.find(seat.guest());
+        if (seat.is_returned || guest == nullptr || !guest->is_coming) continue;
+        sale.guests.apply({{.account = seat.guest(), .is_coming = false}});
     }
 }
 

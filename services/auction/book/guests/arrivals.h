@@ -1,7 +1,6 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "services/auction/book/actions/seat_actions.h"
@@ -43,7 +42,7 @@ OutcomeCode record_arrival(Sale& sale, const Seating& seating, const AccountTabl
 void change_guests_and_seats(Sale& sale, const AccountTable& accounts,
                              const std::vector<GuestChange>& changes);
 
-// Ends the mark "coming" of those of these holders who have a seat.
-void unmark_seated(Sale& sale, const AccountTable& accounts, std::set<AccountNumber> holders);
+// Ends the mark "coming" of those in the scope who have a seat.
+void unmark_seated(Sale& sale, const AccountTable& accounts, const SeatScope& scope);
 
 }  // namespace gavel::auction

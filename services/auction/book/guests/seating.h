@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "services/auction/book/guests/head_count.h"
+#include "services/auction/book/sale/head_count.h"
 #include "services/auction/book/sale/sale.h"
 
 namespace gavel::auction {

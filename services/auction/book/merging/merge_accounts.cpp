@@ -63,7 +63,7 @@ Outcome AuctionBook::decide(const MergeAccounts& both, const Command& command) {
         move_held_orders(sales_.find_mutable(id)->ledger,
                          context.person(name_of_account(both.into)));
         move_debts(*sales_.find_mutable(id), both.account, context);
-        unmark_seated(*sales_.find_mutable(id), accounts_, {both.into});
+        unmark_seated(*sales_.find_mutable(id), accounts_, SeatScope{{both.into}});
     }
     return merged;
 }

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "services/auction/book/format/codec.h"
-#include "services/auction/book/guests/head_count.h"
+#include "services/auction/book/sale/head_count.h"
 #include "services/auction/book/sale/sale.h"
 
 namespace gavel::auction {

@@ -7,6 +7,7 @@
 #include "common/base/mutant.h"
 #include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/billing/issuing.h"
+#include "services/auction/book/guests/arrivals.h"
 #include "services/auction/book/guests/tickets.h"
 #include "services/auction/book/sums/reductions.h"
 
@@ -201,6 +202,7 @@ void count_reduction(Sale& sale, const Party& buyer, const InvoiceLine& discount
     if ((order.standing_quantity() == 0) != (before.standing_quantity() == 0)) {
         choose_givers(sale, order.item, context.accounts);
     }
+    if (sign < 0) unmark_seated(sale, context.accounts, {.seats = {{id, 1}}});
 }
 
 std::optional<OutcomeCode> refusal_to_restore(const Sale& sale, const Party& buyer,
