@@ -38,7 +38,8 @@ scenario('guests keep the paddles of their list, and can swap them', async (dash
   // Their accounts get the numbers 3, 4 and 5.
   await choose('Paddle,Name,Surname,Email,Limit,Diet\n4,Ida,Voss,voss@example.org,500,vegan\n'
     + '1,Jon,Voss,voss@example.org,500,\n3,Liv,Berg,,300,\n,Total,,,1300,');
-  await expectSummary('New: 3', 'Paddles: 4 Ida Voss, 1 Jon Voss, 3 Liv Berg',
+  await expectSummary('New: 3', 'People whom the door will expect: 3',
+    'Paddles: 4 Ida Voss, 1 Jon Voss, 3 Liv Berg',
     'New e-mail addresses: 1', 'Limit: $500.00, $300.00', 'Left out: line 5',
     'Columns not used: Diet');
   await dashboard.inspect('imported guests');

@@ -247,9 +247,12 @@ test('of two columns with answers, the user chooses the one that counts', async 
 
 test('a guest whose answers differ needs consent', async () => {
   const { rows } = await guestsIn('Name,Email,Will you attend?\nAnn,a@example.org,Yes\n'
-    + 'Bob,b@example.org,Yes\nAnn,a@example.org,No\nBob,other@example.org,No');
-  assert.deepEqual(rows.slice(0, 2).map((row) => [row.needsConsent, ...row.words()]),
-    [[true, 'Line 4 has another answer for this name.'], [false]]);
+    + 'Bob,b@example.org,Yes\nJörg,,Yes\nAnnie,a@example.org,No\nEva,b@example.org,No\nJoerg,,No');
+  assert.deepEqual(rows.slice(0, 3).map(({ needsConsent }) => needsConsent), [true, false, true]);
+  assert.deepEqual(rows[0].words(), ['Line 5 has another answer for this name.']);
+  await expectGuests('Name,RSVP\nAnn,yes\nAnn,no', ['Ann?', 'Ann?']);
+  const sizes = await guestsOfSaleIn('Name,Email,Party size\nAnn,a@example.org,4\nAnn,a@example.org,2');
+  assert.equal(sizes.rows[0].needsConsent, true);
 });
 
 test('a line of another shape is a heading or needs consent', async () => {
@@ -264,6 +267,8 @@ test('a line of another shape is a heading or needs consent', async () => {
   await expectGuests('Name,Email\nAnn,a@example.org\nTom,\nBob,b@example.org', [ann, 'Tom?', bob]);
   await expectGuests('Name\nAnn Reed\nSPONSORS\nBob Hale\nClass of 1990\nEva Lind',
     ['Ann Reed', 'SPONSORS?', 'Bob Hale', 'Class of 1990?', 'Eva Lind']);
+  await expectGuests('Name\nAnn Reed\nSponsors\nBob Hale\nNot yet asked\nMila van Beek',
+    ['Ann Reed', 'Sponsors?', 'Bob Hale', 'Not yet asked?', 'Mila van Beek']);
 });
 
 test('a heading gives its table to the guests below it, and the preview shows that', async () => {
@@ -280,6 +285,11 @@ test('a party has its size, and with tickets a yes marks it as coming', async ()
     ({ fields }) => `${fields.party_size} ${fields.coming ?? false}`);
   assert.deepEqual(await outcomes({}), ['8 false', '2 false', 'undefined false?', '1 false?']);
   assert.deepEqual((await outcomes({ ticket_count: 1 })).slice(0, 2), ['8 true', '2 false']);
+  const further = await guestsOfSaleIn('Name,Additional guests\nAnn,0\nBob,2');
+  assert.deepEqual(further.rows.map(({ fields }) => fields.party_size), [1, 3]);
+  const { rows: [{ fields }] } = await guestsOfSaleIn('Name,RSVP\nAnn,no',
+    { sale: { ticket_count: 1 }, accounts: [{ ...account(2, 'Ann'), coming: true }] });
+  assert.equal(fields.coming, false);
 });
 
 test('a remark or a heading that says no needs consent', async () => {

@@ -50,8 +50,8 @@ export class ReducedLineFields {
     texts.checkout.returnedHint);
 
   /**
-   * Fills in the amount of the returned units: with tax for a refund, and for a discount only if the
-   * line's price includes tax.
+   * Fills in the amount of the returned units: with tax for a refund, and for a discount only if
+   * the line's price includes tax.
    * @param {Paper} paper
    * @param {import('../../parts/amount_field.js').AmountField} amount
    * @param {boolean} withTax

@@ -72,7 +72,8 @@ export class ReportLots {
           dataText(lot ? notesOf(lot).join(' · ') : ''), money(lot?.value), money(sold.hammer)]);
       }),
       ...items.map((item) => this.#table.row(`item ${item.id}`,
-        [dataText(itemWords(item)), '', money(item.value && item.value * item.count), money(item.total)])),
+        [dataText(itemWords(item)), '', money(item.value && item.value * item.count),
+          money(item.total)])),
     ]);
   }
 }

@@ -2,6 +2,8 @@
 // updates the others. In a sale, paddles, limits and tables go into its guest list.
 
 import { countsParties, marksComing, readPeopleOf } from '../../connection/guests.js';
+import { readList } from '../../connection/lists.js';
+import { salePath } from '../../connection/writes.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
 import { bytesOf } from '../../format/text.js';
 import { TABLE_BYTES } from '../../limits.js';
@@ -9,10 +11,10 @@ import { paddleKey } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { limitCurrency } from '../frame/sale_field.js';
 import { nameOf, SheetReader } from '../sheets/cell_reader.js';
-import { People, plainPerson } from '../sheets/people.js';
+import { nameKey, People, plainPerson } from '../sheets/people.js';
 import { either } from '../sheets/doubts.js';
 import {
-  bareTable, GUEST_COLUMNS, PARTY_COLUMN, refineGuestColumns, TABLE_COLUMN,
+  bareTable, COMPANIONS_COLUMN, GUEST_COLUMNS, PARTY_COLUMN, refineGuestColumns, TABLE_COLUMN,
 } from '../reading/guest_columns.js';
 import { isAbsent, readGuests } from '../reading/guest_lines.js';
 import { joinHeader } from '../reading/header_rows.js';
@@ -39,6 +41,8 @@ export class GuestImport {
   #onCards;
   #saleOf;
   #people = new People([]);
+  /** @type {Set<string>} the names on the sale's seats */
+  #seated = new Set();
   /** @type {Map<number, string>} the postal addresses that this page has sent */
   #addresses = new Map();
 
@@ -99,10 +103,15 @@ export class GuestImport {
 
   async load() {
     const sale = this.#saleOf();
-    delete this.fields.table;
-    delete this.fields.party_size;
-    if (sale !== null) this.fields.table = TABLE_COLUMN;
-    if (sale !== null && countsParties(sale)) this.fields.party_size = PARTY_COLUMN;
+    this.fields = {
+      ...GUEST_COLUMNS, ...sale && { table: TABLE_COLUMN },
+      ...sale && countsParties(sale) && { party_size: PARTY_COLUMN, companions: COMPANIONS_COLUMN },
+    };
+    /** @type {Pick<Api.Seats, 'seats'>} */
+    const { seats } = sale && marksComing(sale) && sale.seats_taken
+      ? await readList(`${salePath(sale.id)}/seats`, ['seats']) : { seats: [] };
+    this.#seated = new Set(
+      seats.filter(({ state }) => state !== 'returned').map(({ name }) => nameKey(name)));
     const people = await readPeopleOf(sale?.id ?? null);
     // While the sale has no paddles of its own, the accounts' paddles are ignored, so that they
     // cannot conflict with those in the file. Only a blank sign-in slip keeps its number.
@@ -138,8 +147,6 @@ export class GuestImport {
     const table = sale === null ? '' : bareTable(cells.optionalText('table')) || line.table;
     if (table && bytesOf(table).length > TABLE_BYTES) cells.refuse('table', texts.selling.tooLong);
     if (table) guest.table = table;
-    const isMarked = sale !== null && marksComing(sale) && line.saysYes && !isAbsent(line)
-      && !account?.tickets && !account?.coming;
     if (releases?.has_bid && guest.paddle) {
       warnings.push(texts.guests.hasBid({ name: releases.name ?? '', paddle: guest.paddle }));
     }
@@ -156,9 +163,10 @@ export class GuestImport {
       words.push(texts.importing.change({ field: this.fields[field].label, before, after }));
     };
     const inOneLine = address?.replaceAll('\n', ', ') ?? '';
-    if (isMarked) {
-      fields.coming = true;
-      words.push(texts.guests.coming);
+    const coming = this.#markOf(line);
+    if (coming !== undefined) {
+      fields.coming = coming;
+      words.push(coming ? texts.guests.coming : texts.guests.onlyInvited);
     }
     if (account === undefined) {
       if (address) words.push(texts.importing.postalAddress({ address: inOneLine }));
@@ -209,6 +217,24 @@ export class GuestImport {
   }
 
   /**
+   * The guest's new mark "coming", or undefined if it stays.
+   * @param {import('../reading/guest_lines.js').GuestLine} line
+   */
+  #markOf(line) {
+    const { account, guest, cells } = line;
+    const sale = this.#saleOf();
+    if (sale === null || !marksComing(sale)) {
+      if (isAbsent(line) && account?.listed) cells.notes.push(texts.importing.staysListed);
+      return undefined;
+    }
+    if (isAbsent(line)) return account?.coming ? false : undefined;
+    if (!line.saysYes || account?.tickets || account?.coming) return undefined;
+    if (!this.#seated.has(nameKey(guest.name))) return true;
+    cells.notes.push(texts.importing.hasSeat);
+    return undefined;
+  }
+
+  /**
    * @param {number} created
    * @param {number} changed
    */
@@ -227,11 +253,11 @@ export class GuestImport {
       `${fields.paddle} ${fields.name ?? account?.name}`));
     const sale = this.#saleOf();
     const people = rows
-      .filter(({ fields, account }) => !sale?.ticket_count || fields.coming || account?.coming)
+      .filter(({ fields, account }) => !sale?.ticket_count || (fields.coming ?? account?.coming))
       .map(({ fields, account }) => fields.party_size ?? account?.party_size ?? 1)
       .reduce((sum, size) => sum + size, 0);
     return [
-      [texts.importing.peopleComing, sale && people !== rows.length ? formatWhole(people) : ''],
+      [texts.importing.peopleComing, sale ? formatWhole(people) : ''],
       [texts.importing.paddles, listed(paddles)],
       [texts.importing.withAddress, formatWhole(rows.filter(({ fields }) => fields.email).length)],
       [texts.importing.withPostalAddress, postal === 0 ? '' : formatWhole(postal)],

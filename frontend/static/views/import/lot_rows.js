@@ -45,6 +45,7 @@ import { mayBeHeading, ONLY_TOTAL, WITH_TOTAL } from '../reading/other_lines.js'
 
 const PERSONAL = NOTES.filter((name) => 'personal' in LOT_FIELDS[name]);
 const AMOUNTS = fieldsOfKind('amount');
+const NO_ARTIST = /^(?:unknown|anonym(?:ous)?|unbekannt)$/i;
 const OPTIONAL_TEXTS = TEXT_FIELDS.filter((field) => field !== 'name');
 
 /**
@@ -132,7 +133,7 @@ function readCurrency(cells, named, given) {
 function readTexts(sheet, cells, { people, numbers }) {
   const textOf = (/** @type {typeof TEXT_FIELDS[number]} */ field) => {
     const own = withoutHtml(cells.text(field));
-    const artist = field === 'name' ? cells.optionalText('artist') : '';
+    const artist = field === 'name' ? cells.optionalText('artist').replace(NO_ARTIST, '') : '';
     const text = own === '' || own.includes(artist) ? own : `${artist}: ${own}`;
     const { bytes } = LOT_FIELDS[field];
     const isLong = 3 * text.length > bytes && bytesOf(text).length > bytes;

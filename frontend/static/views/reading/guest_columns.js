@@ -47,7 +47,7 @@ export const GUEST_COLUMNS = {
   ...POSTAL_COLUMNS,
 };
 
-/** @type {Fields[string]} Only the list of a sale has this column and the next. */
+/** @type {Fields[string]} Only the list of a sale has this column and the next two. */
 export const TABLE_COLUMN = {
   label: texts.guests.table,
   names: ['table, table number, table no, table name, table assignment, assigned table, tisch, '
@@ -57,10 +57,20 @@ export const TABLE_COLUMN = {
     + 'tavolo n, tafel, tafelnummer, tafel nr',
 };
 
+/** @param {Column['values']} values */
+const areCounts = (values) => values.every((cell) => Number(cell) <= PARTY_SIZE || isNothing(cell));
+
+/** @type {Fields[string]} */
+export const COMPANIONS_COLUMN = {
+  label: texts.importing.companions, fits: areCounts,
+  names: ['', 'additional guests, number of additional guests, extra guests, plus ones, companions, '
+    + 'how many guests are you bringing, begleitpersonen, anzahl begleitpersonen, accompagnants, '
+    + 'acompañantes, accompagnatori, introducés'],
+};
+
 /** @type {Fields[string]} */
 export const PARTY_COLUMN = {
-  label: texts.guests.partySize,
-  fits: (values) => values.every((cell) => Number(cell) <= PARTY_SIZE || isNothing(cell)),
+  label: texts.guests.partySize, fits: areCounts,
   names: ['party size, group size, size of party, number in party, headcount, personenzahl',
     'number of guests, no of guests, number of people, number of persons, number attending, '
     + 'number of guests attending, guest count, total guests, people, persons, pax, personen, '

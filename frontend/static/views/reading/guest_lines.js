@@ -1,6 +1,7 @@
 // Reads the lines of a guest list, and finds the account that each one means.
 
 import { formatWhole } from '../../format/locale.js';
+import { spellingsOf } from '../../format/search.js';
 import { PARTY_SIZE } from '../../limits.js';
 import { nameProblem } from '../../state/identity.js';
 import { labelOf, paddleKey, paddleProblem, wordsOf } from '../../state/people.js';
@@ -124,15 +125,26 @@ function readAttendance(sheet, all, { lines }) {
 
 /**
  * A form has a line for each time that somebody has answered, and not always the latest one last.
+ * Two lines may be of one person if they have one name, or one address and one given name in a
+ * longer and a shorter form.
  * @param {GuestLine[]} lines
  */
 function checkAnswers(lines) {
-  const absent = new Map(lines.filter(isAbsent).map((line) => [nameKey(line.guest.name), line]));
-  for (const { guest, warnings } of lines.filter((line) => !isAbsent(line))) {
-    const other = absent.get(nameKey(guest.name));
-    const [own, others] = [guest, other?.guest].map((one) => one?.email?.toLowerCase());
-    if (other === undefined || (own && others && own !== others)) continue;
-    warnings.push(texts.importing.answersDiffer({ line: other.cells.line }));
+  const keysOf = (/** @type {GuestLine} */ { guest: { name, email } }) => [
+    ...spellingsOf(name).map(nameKey),
+    ...email ? [`${email.toLowerCase()} ${nameKey(name).slice(0, 3)}`] : []];
+  const answerOf = (/** @type {GuestLine} */ line) => !isAbsent(line) && line.guest.party_size;
+  /** @type {Map<string, Map<unknown, GuestLine>>} */
+  const answers = new Map();
+  for (const line of lines) {
+    for (const key of keysOf(line)) {
+      answers.set(key, (answers.get(key) ?? new Map()).set(answerOf(line), line));
+    }
+  }
+  for (const line of lines.filter((one) => !isAbsent(one))) {
+    const other = keysOf(line).flatMap((key) => [...answers.get(key)?.values() ?? []])
+      .find((one) => answerOf(one) !== answerOf(line));
+    if (other) line.warnings.push(texts.importing.answersDiffer({ line: other.cells.line }));
   }
 }
 
@@ -142,12 +154,12 @@ function checkAnswers(lines) {
  * @param {GuestLine['guest']} guest
  */
 function readPartySize(cells, guest) {
-  const text = cells.optionalText('party_size');
-  if (text === '0') return [texts.importing.notComing];
-  if (/^[1-9]\d*$/.test(text) && Number(text) <= PARTY_SIZE) guest.party_size = Number(text);
-  else if (text !== '') {
-    cells.refuse('party_size', texts.items.quantityWanted({ most: formatWhole(PARTY_SIZE) }));
-  }
+  const field = cells.optionalText('party_size') ? 'party_size' : 'companions';
+  const text = cells.optionalText(field);
+  const size = /^\+?\d+$/.test(text) ? Number(text) + (field === 'companions' ? 1 : 0) : NaN;
+  if (size === 0) return [texts.importing.notComing];
+  if (size <= PARTY_SIZE) guest.party_size = size;
+  else if (text) cells.refuse(field, texts.items.quantityWanted({ most: formatWhole(PARTY_SIZE) }));
   return [];
 }
 

@@ -11,12 +11,11 @@ export const TABLE_HEADING = new RegExp(
   `^${TABLE_WORD}(?: ?(?:(?:n[or°º]?\\.?|#) ?)?(\\d+[a-z]?)| ([a-z]\\d*))\\b`, 'i');
 const WITH_TABLE_WORD = new RegExp(`${TABLE_WORD}\\b`, 'i');
 
-/** @type {((line: GuestLine) => boolean)[]} what a heading can have, and a guest seldom has */
-const SHAPES = [
-  ({ cells }) => cells.filled.length === 1,
-  ({ guest: { name } }) => /\d/.test(name),
-  ({ guest: { name } }) => name === name.toUpperCase() && name !== name.toLowerCase(),
-];
+/** @type {((line: GuestLine) => boolean)[]} what a heading can have, and a name seldom has */
+const WORDINGS = [/\d/, /^\S+$/, /\s\p{Ll}\S*$/u, /^\P{Ll}*\p{Lu}\P{Ll}*$/u]
+  .map((pattern) => ({ guest }) => pattern.test(guest.name));
+/** @type {typeof WORDINGS} */
+const SHAPES = [({ cells }) => cells.filled.length === 1, ...WORDINGS];
 
 /**
  * The lines of one cell whose shape differs from that of the guests. Each may be a heading.
@@ -46,8 +45,10 @@ export function readSections(sheet, all, odd) {
   for (const line of all) {
     const [text] = line.cells.filled;
     const [, number, letter] = (line.skipped && TABLE_HEADING.exec(text)) || [];
+    const isNoName = odd.has(line)
+      && (WITH_TABLE_WORD.test(text) || WORDINGS.some((has) => has(line)));
     if (number ?? letter) table = number ?? letter;
-    else if (odd.has(line) && table && WITH_TABLE_WORD.test(text)) table = '';
+    else if (isNoName && table) table = '';
     else if (line.skipped === texts.importing.heading || (odd.has(line) && isGrouped && !table)) {
       [heading, table] = [text, ''];
     } else if (!line.skipped) {

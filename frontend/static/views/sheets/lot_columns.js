@@ -48,10 +48,10 @@ const areEstimates = mostly((cell) => (
   !/\d/.test(String(cell)) || isAmount(cell) || RANGE.test(String(cell))));
 
 const NUMBER_NAMES = [
-  'lot number, lot num, lot no, lot nr, lot id, losnummer, los nr, katalognummer, katalog nr, '
+  'lot number, lot num, lot no, lot nr, losnummer, los nr, katalognummer, katalog nr, '
     + 'kat nr, catalogue number, catalog number',
   'item number, item no, item num, item code, package number, pkg number, listing id, display id, '
-    + 'lot, los, artikelnummer, art nr, position, pos, lfd nr, lote, lotto, kavel',
+    + 'lot, lot id, los, artikelnummer, art nr, position, pos, lfd nr, lote, lotto, kavel',
   'number, no, nummer, nr, item, artikel, objekt, item id, numéro',
 ];
 
