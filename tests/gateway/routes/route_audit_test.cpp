@@ -133,8 +133,8 @@ TEST_CASE("audit: a route shows each number and choice of its request, unless th
     const std::set<std::string> secret{"reserve",  "max_amount", "bids", "passkey",
                                        "passkeys", "keys",       "data", "settings"};
     const std::set<std::string> without_effect_on_money{
-        "language", "images", "estimate_low", "estimate_high",  "cover",
-        "sponsors", "image",  "level_texts",  "expirationTime", "seat_question"};
+        "language", "images",      "estimate_low",   "estimate_high", "cover", "sponsors",
+        "image",    "level_texts", "expirationTime", "seat_question", "notify"};
     const json document = Rehearsal(AccessMode::open).openapi();
     for (const Route& route : public_routes()) {
         const Audit& audit = route.policy.audit;
@@ -150,7 +150,8 @@ TEST_CASE("audit: a route shows each number and choice of its request, unless th
             const bool is_text =
                 !schema.contains("enum") &&
                 json_text(schema.value("type", json())).find("string") != std::string::npos;
-            const bool has_names = route.pattern == "/api/sales/<sale_id>/seats";
+            const bool has_names =
+                route.pattern == "/api/sales/<sale_id>/seats" || name == "accounts";
             if (secret.contains(name) || has_names ||
                 (name == "amount" && audit.when == When::for_others)) {
                 CHECK_FALSE(shown.contains(name));

@@ -52,14 +52,19 @@ void check_records(World& world, const json& people) {
     }
 }
 
-// Former names, and all about a deleted person.
+// Former names, and all about a deleted person. A holder keeps the name that a guest had at the
+// merge.
 std::vector<std::string> erased_texts(World& world, const json& people) {
     std::vector<std::string> texts;
     for (const auto& guest : world.guests().all()) {
         const json person = people.value(std::to_string(guest.account), json::object());
         if (guest.is_deleted) texts.push_back(guest.address);
         for (const std::string& name : guest.names) {
-            if (guest.is_deleted || name != text_member(person, "name")) texts.push_back(name);
+            const bool may_be_last =
+                name == guest.names.back() || guest.doubtful_names.contains(name);
+            const bool is_kept =
+                name == text_member(person, "name") || (guest.holder != nullptr && may_be_last);
+            if (guest.is_deleted || !is_kept) texts.push_back(name);
         }
     }
     return texts;

@@ -99,7 +99,7 @@ class FieldErrors(Calls):
         hook = self.ask("POST", "/webhooks", {"url": "https://hooks.invalid/", "kinds": ["won"]},
                         201)["webhook"]
         ids = {"sale_id": sale, "account": guest.number, "item_id": item["id"],
-               "webhook_id": hook["id"], "payment": "pi_1"}
+               "webhook_id": hook["id"], "payment": "pi_1", "line_id": 1, "order_id": 1}
         refused, misnamed = 0, []
         for (method, path), operation in api.operations.items():
             content = operation.get("requestBody", {}).get("content", {}).get("application/json")
@@ -123,7 +123,8 @@ class FieldErrors(Calls):
     def test_the_auction_service_refuses_unknown_fields_without_a_gateway_too(self) -> None:
         for (method, path), operation in Description(self.gavel).operations.items():
             is_lenient = {"x-ignores-unknown-fields", "x-foreign-request"} & set(operation)
-            if method == "GET" or is_lenient or path == "/api/setup":
+            ends_in_gateway = path == "/api/setup" or (method, path) == ("PATCH", "/api/accounts")
+            if method == "GET" or is_lenient or ends_in_gateway:
                 continue
             target = re.sub(r"\{\w+\}", "1", path).removeprefix("/api")
             with self.subTest(f"{method} {target}"):

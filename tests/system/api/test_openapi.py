@@ -675,6 +675,7 @@ class Walk(SystemTest):
         step("PATCH", "/guests", 200, {"guests": [
             {"account": buyer.number, "table": "3"},
             {"account": self.operator.number, "coming": True, "party_size": 2}]})
+        self.walk("GET", "/api/me", 200, headers=buyer.headers)
         [twin] = people(self.gavel, 1)
         self.walk("PATCH", "/api/accounts", 200, {"accounts": [
             {"account": buyer.number, "name": "Sam"}, {"account": twin.number, "name": "Sami"},

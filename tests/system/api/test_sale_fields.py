@@ -69,7 +69,8 @@ class SaleFields(SystemTest):
         later, image = int(time.time()) + 3600, self.image()
         for name, value in self.samples("NewSale", {
                 "currency": "EUR", "time_zone": "Europe/Berlin", "opens_at": later,
-                "closes_at": later, "starts_at": later, "listed": False, "cover": image,
+                "closes_at": later, "starts_at": later, "ends_at": later,
+                "listed": False, "cover": image,
                 "defaults": {"proxy": True}, "fees": {"lot_fee": 2},
                 "seat_question": {"text": "Meal", "choices": ["Fish", "Beans"]},
                 "video_url": "https://example.org/live",
@@ -86,9 +87,10 @@ class SaleFields(SystemTest):
         sale = self.write("POST", "/api/sales", "sale", {"name": "Gala", "currency": "GBP"})
         path = f"/api/sales/{sale['id']}/items"
         of_appeal = {"levels": [5], "level_texts": ["A book"], "goal": 7}
-        for name, value in self.samples("ItemFields", {**of_appeal, "image": self.image()}):
+        for name, value in self.samples("ItemFields", {
+                **of_appeal, "image": self.image(), "on_sale_until": int(time.time()) + 3600}):
             base = {"levels": [10]} if name in of_appeal else {"price": 10}
-            base |= {"admits": True} if name == "seats" else {}
+            base |= {"admits": True} if name in ("seats", "on_sale_until") else {}
             self.check_create_and_edit(path, "item", {"name": "Dinner", **base}, name, value)
         before = self.read(path)
         self.gavel.restart()

@@ -151,7 +151,10 @@ class Evening(ItemsTest, MachinesTest):
         self.assertEqual(total(one for one in work if one["kind"] == "unpaid"), unpaid)
         settlement = self.ask("GET", "/settlement")
         lots = [lot for winner in settlement["winners"] for lot in winner["lots"]]
-        self.assertEqual(total([*lots, *settlement.get("debts", [])], "owed"), unpaid)
+        of_winners = [bill for bill in bills if bill["balance"] > 0
+                      and any(line["kind"] == "hammer" for line in bill["lines"])]
+        self.assertEqual(total([*lots, *settlement.get("debts", [])], "owed"),
+                         total(of_winners, "balance"))
         is_paid = {lot["auction_id"]: "paid_at" in lot.get("settlement", {}) for lot in lots}
         table = self.gavel.call("GET", "/api/settlement?format=csv", None, OPERATOR).body
         rows = list(csv.DictReader(io.StringIO(table.decode("utf-8-sig"))))

@@ -118,7 +118,8 @@ class Guests(GalaTest):
             seen += [guest["account"] for guest in page["guests"]]
             after = page["next"]
         self.assertEqual(seen, [2, *numbers])
-        self.assertEqual(page["counts"], {"guests": 251, "checked_in": 125, "with_bids": 1})
+        self.assertEqual(page["counts"], {
+            "guests": 251, "checked_in": 125, "with_bids": 1, "coming": 250, "here": 125})
 
     def test_nothing_reveals_a_sealed_bid_on_an_open_lot(self):
         self.enter({"account": 1, "paddle": "101"})

@@ -241,7 +241,8 @@ class Seats(GalaTest):
                  "the ledger of a closed sale without lots is archived")
         self.gala = first
         self.assertEqual(set(self.column("name")), {"n" * 100})
-        self.assertEqual(self.door()["counts"], {"expected": 200, "arrived": 1})
+        self.assertEqual(self.door()["counts"],
+                         {"expected": 200, "arrived": 1, "coming": 200, "here": 1})
         self.gala = second
         self.change(*names)
         self.gala = first
