@@ -137,6 +137,8 @@ Task<AccountNumber> People::change(Change change) {
     });
     const Result result = co_await changed;
     if (result.first) throw HTTPError(*result.first);
+    // The change succeeds before this node has stored the record, if enough other nodes have it.
+    if (!attachments_.has_all_records()) co_await require_complete();
     co_return result.second;
 }
 

@@ -72,8 +72,8 @@ class People {
     // REQUIRES: is_complete()
     std::optional<AccountNumber> owner_of(const std::string& identity);
 
-    // The result is the changed or new account. Throws HTTPError. The change goes on if the task is
-    // destroyed.
+    // The result is the changed or new account, whose record this node can then read. Throws
+    // HTTPError. The change goes on if the task is destroyed.
     Task<AccountNumber> change(Change change);
 
   private:

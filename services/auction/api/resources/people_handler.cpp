@@ -187,9 +187,6 @@ class PeopleHandler : public JSONRequestHandler {
 
     Task<Response> submit(People::Change change) {
         const AccountNumber number = co_await people_.change(std::move(change));
-        // The change can succeed before this node has stored the record, if enough other nodes have
-        // stored it.
-        if (attachments_.lacks_record_of(number)) co_await people_.require_complete();
         co_return describe(number);
     }
 
