@@ -15,6 +15,7 @@ from typing import Callable, Iterator
 from harness.gavel_process import ROOT
 from harness.http_client import Answer
 from harness.sse import StreamReader
+from harness.waiting import wait_for
 from test_openapi import Walk
 
 STRICT = {"Prefer": "handling=strict"}
@@ -22,6 +23,7 @@ SECRETS = ("link", "token", "secret")
 UNKNOWN = "unheard_of"  # for a place that knows no names
 # Background work can coincide with a request, but not with each of these attempts.
 ATTEMPTS = 5
+QUIET_READINGS = 10
 # The walk cannot make these writes succeed, so it cannot repeat them.
 NEVER_SUCCEED = {
     ("POST", "/api/cards/found/{payment}/assign"): "it needs a payment that a restore has lost",
@@ -206,7 +208,18 @@ class Properties(Walk):
             answers.append(ask())
             if self.effects() == before:
                 return answers
+            self.wait_for_deliveries()
         self.fail(f"the request has an effect: {answers[0]}")
+
+    def wait_for_deliveries(self) -> None:
+        """A retry of a webhook queues more deliveries than there are attempts."""
+        readings: list[tuple[int, int, int]] = []
+
+        def is_quiet() -> bool:
+            readings.append(self.effects())
+            return readings[-QUIET_READINGS:].count(readings[-1]) == QUIET_READINGS
+
+        wait_for(is_quiet, 30, "the background work has ended")
 
     def assert_refused(self, ask: Callable[[], Answer], param: str, nearest: str | None) -> None:
         for answer in self.without_effect(ask):
