@@ -257,3 +257,18 @@ testOnce('an appeal stays open after the sale has closed', { timeout }, async (t
   await expectCount(ann.page.getByRole('button', { name: texts.items.buy, exact: true }), 0);
   assert.equal((await room.api('GET', `invoices/${ann.number}`)).invoice.balance, 100);
 });
+
+testOnce('a refund of units proposes what is left of their price after a discount', async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { number } = await room.seat('Ann Lee', '71');
+  await room.api('POST', 'items', { name: 'Dinner', price: 100 });
+  await room.api('POST', 'items/1/orders', { bidder: `#${number}`, quantity: 2 });
+  const [line] = (await room.api('GET', `invoices/${number}`)).invoice.lines;
+  await room.api('POST', `invoices/${number}/lines`, { kind: 'discount', amount: 40, line: line.id });
+  await room.api('POST', `invoices/${number}/payments`, { amount: 160, method: 'cash' });
+  const cleo = await room.visit('Cleo', 'clerk', `#/operators/checkout?sale=${room.sale.id}&party=%23${number}`);
+  await cleo.chooseMore(room.texts.checkout.refund);
+  await cleo.part('[name="reduced"]').selectOption({ label: 'Order: 2 × Dinner' });
+  await cleo.fill({ quantity: '1' });
+  await expectValue(cleo.part('dialog [name="amount"]'), '80.00');
+});

@@ -20,14 +20,18 @@ export function isFree(line) {
 }
 
 /**
+ * What these units still cost. Earlier discounts are shared among the units that are left.
+ * @param {Pick<Paper, 'lines' | 'currency'>} paper
  * @param {Api.InvoiceLine} line
  * @param {number} count of its units
  * @param {boolean} withTax
- * @param {string} currency
  */
-function priceOf(line, count, withTax, currency) {
+function priceOf({ lines, currency }, line, count, withTax) {
+  const rest = lines.filter((one) => one === line || one.reduces?.line === line.id)
+    .reduce((sum, one) => sum + (one.amount_with_tax ?? one.amount), 0);
+  const unit = Math.min(line.unit_price ?? 0, rest / Math.max(1, unitsLeft(lines, line)));
   const factor = withTax && line.amount_with_tax === undefined ? 1 + line.tax_percent / 100 : 1;
-  return Number(((line.unit_price ?? 0) * count * factor).toFixed(decimalsOf(currency)));
+  return Number((unit * count * factor).toFixed(decimalsOf(currency)));
 }
 
 /**
@@ -88,7 +92,7 @@ export class ReducedLineFields {
       warn();
       const count = Number(this.#quantity.value);
       if (line?.unit_price === undefined || !Number.isInteger(count) || count < 1) return;
-      amount.control.value = formatForField(priceOf(line, count, withTax, currency), currency);
+      amount.control.value = formatForField(priceOf(paper, line, count, withTax), currency);
       amount.clear();
     });
   }
@@ -127,8 +131,9 @@ export class ReducedLineFields {
   #unitsFor(line, amount, currency) {
     const left = unitsLeft(this.#all, line);
     if (amount === 0) return String(left);
-    const count = Math.min(left, Math.round(amount / priceOf(line, 1, true, currency)));
-    return priceOf(line, count, true, currency) === amount ? String(count) : '';
+    const paper = { lines: this.#all, currency };
+    const count = Math.min(left, Math.round(amount / priceOf(paper, line, 1, true)));
+    return priceOf(paper, line, count, true) === amount ? String(count) : '';
   }
 
   /**

@@ -60,11 +60,13 @@ export function askForPostage({ invoice, path, tag }, usualRate) {
 export function askToSend({ invoice, path, tag }) {
   const isUnpaid = invoice.balance > 0;
   const hasMoved = invoice.delivery?.address_changed === true;
-  const usual = hasMoved ? texts.parcels.sendMoved : texts.parcels.send;
+  const lacksAddress = !invoice.delivery?.address;
+  const addressed = hasMoved ? texts.parcels.sendMoved : texts.parcels.send;
+  const usual = lacksAddress ? texts.parcels.sendUnaddressed : addressed;
   const field = new Field(texts.parcels.tracking, textInput('tracking'),
     texts.parcels.trackingHint);
   return askAndSend({
-    title: texts.parcels.send, danger: isUnpaid || hasMoved,
+    title: texts.parcels.send, danger: isUnpaid || hasMoved || lacksAddress,
     action: isUnpaid ? texts.parcels.sendUnpaid : usual,
     content: [...parcelOf(invoice), ...isUnpaid ? [unpaidWords(invoice)] : [], field.root],
     read: () => readText(field),
