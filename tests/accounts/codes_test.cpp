@@ -95,7 +95,7 @@ struct ServedCodes : ServedAccounts {
     // "" if that mail has none.
     std::string code_of_mail(std::size_t count) {
         secret_of_mail(count);
-        const std::string before = "Your code is ";
+        const std::string before = "Your code is:\n\n";
         const std::string& text = mails[count - 1].text;
         return text.starts_with(before) ? text.substr(before.size(), limits::code_digits) : "";
     }

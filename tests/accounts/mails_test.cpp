@@ -63,6 +63,64 @@ TEST_CASE("a paid ticket thanks first and says when and where, in each language"
     }
 }
 
+// The texts of the cells in the tables of a mail, with a line for each row.
+std::string cells_of(const Mail& mail) {
+    const std::string start = R"(<td style="padding:8px 0)";
+    std::string cells;
+    for (auto at = mail.html.find(start); at != std::string::npos; at = mail.html.find(start, at)) {
+        at = mail.html.find('>', at) + 1;
+        const auto end = mail.html.find('<', at);
+        cells += mail.html.substr(at, end - at);
+        cells += mail.html.compare(end, 10, "</td></tr>") == 0 ? "\n" : "|";
+    }
+    return cells;
+}
+
+TEST_CASE("a bill is a table in HTML, and has a line for each row in plain text") {
+    const nlohmann::json paper = parse_json(R"({"amount_units": 1000000, "invoice": {
+        "currency": "EUR", "sale_name": "Gala", "total": 119, "paid": 100, "balance": 19,
+        "taxes": [{"percent": 19, "net": 100, "tax": 19}], "lines": [
+        {"kind": "hammer", "lot_number": "4", "name": "<td>", "amount": 100, "tax_percent": 19}]}})");
+    const Mail mail = card_mail(head_for("en"), Notice::Kind::charge_succeeded, paper, "LINK");
+    CHECK(cells_of(mail) ==
+          "Lot 4, &lt;td&gt;|tax 19 %|€100.00\nTax 19 % on €100.00||€19.00\nTotal||€119.00\n"
+          "Paid in this sale||€100.00\nOpen balance||€19.00\n");
+    CHECK(mail.text.find("Lot 4, <td>: €100.00 (tax 19 %)\nTax 19 % on €100.00: €19.00\n"
+                         "Total: €119.00\n") != std::string::npos);
+}
+
+TEST_CASE("a gift receipt has columns for the payment, the value and the gift") {
+    const nlohmann::json receipt = parse_json(R"({"currency": "EUR", "sale_name": "Gala",
+        "date": "2027-01-09", "house": {}, "discount": 0, "gift": 160, "lines": [
+        {"kind": "item", "text": "Dinner", "amount": 50, "value": 40, "gift": 10},
+        {"kind": "gift", "text": "Library", "amount": 150, "value": null, "gift": 150}]})");
+    const Mail mail = gift_receipts_mail(head_for("en"), {receipt}, "LINK", "");
+    CHECK(cells_of(mail) ==
+          "|Paid|Value|Gift\nOrder, Dinner|€50.00|€40.00|€10.00\nGift, Library|€150.00||€150.00\n"
+          "Your gift|||€160.00\n");
+    CHECK(mail.text.find("Order, Dinner\n  Paid: €50.00\n  Value: €40.00\n  Gift: €10.00\n") !=
+          std::string::npos);
+}
+
+TEST_CASE("a mailed code stands alone") {
+    const Mail mail = sign_in_mail(head_for("en"), "LINK", house_account, "53051628");
+    CHECK(mail.text.starts_with("Your code is:\n\n53051628\n\nEnter it"));
+    CHECK(mail.html.find(">\n53051628\n</td>") != std::string::npos);
+}
+
+TEST_CASE("replies go to the first mail address in the house's contact") {
+    const auto reply_to = [](const char* contact) {
+        const Mail mail = test_mail({"https://example.org", {{"contact", contact}}, "en"});
+        const std::string header(mail.headers.find("Reply-To").value_or(""));
+        CHECK((mail.text.find("Reply to this mail") == std::string::npos) == header.empty());
+        return header;
+    };
+    CHECK(reply_to("Phone 123, or mailto:office@school.example?subject=Gala") ==
+          "<office@school.example>");
+    CHECK(reply_to("Write (to@school.example).\r\nBcc: x@y.example") == "<to@school.example>");
+    CHECK(reply_to("@hillschool, desk@hall, https://social.example/@hill.school").empty());
+}
+
 TEST_CASE("a winner is thanked once for each sale") {
     const MailedLot lot{.auction_id = 7, .name = "Vase", .amount = {600'000}, .sale_name = "Gala"};
     CHECK(mail_about(Notice::Kind::won, {lot, lot}, "en")

@@ -146,7 +146,7 @@ describe('saved cards', () => {
     const byLink = await joinByMail(email);
     await saveCard(byLink);
     const { challenge } = await done('POST', '/sign_in', { email, with_code: true }, { headers: {} });
-    const code = await eventually(() => /Your code is (\d{8})/.exec(mails.texts(email).join())[1]);
+    const code = await eventually(() => /Your code is:?\s+(\d{8})/.exec(mails.texts(email).join())[1]);
     const { cookie } = await done('POST', '/sign_in', { challenge, code }, { headers: {} });
     const byCode = { headers: { Cookie: cookie.split(';')[0] } };
     const device = await join((await done('POST', '/me/device_link', {}, byCode)).link);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <nlohmann/json.hpp>
+#include <vector>
 
 #include "common/base/currency.h"
 #include "common/base/json.h"
@@ -12,14 +13,24 @@
 namespace gavel::accounts {
 namespace {
 
-std::string charges_text(const Letterhead& head, const nlohmann::json& invoice,
-                         const nlohmann::json& document) {
-    const auto sum = [&](const nlohmann::json& of) { return sum_text(head, invoice, of); };
+bool has_tax(const nlohmann::json& document) {
     const nlohmann::json& lines = document.at("lines");
-    const bool has_tax = std::any_of(lines.begin(), lines.end(),
-                                     [](const auto& line) { return line.at("tax_percent") != 0; });
-    std::string text;
-    for (const auto& line : lines) {
+    return std::any_of(lines.begin(), lines.end(),
+                       [](const auto& line) { return line.at("tax_percent") != 0; });
+}
+
+// Each line of a document with tax shows its rate.
+std::size_t columns_of(const nlohmann::json& document) {
+    return has_tax(document) ? 3 : 2;
+}
+
+MailText charges_text(const Letterhead& head, const nlohmann::json& invoice,
+                      const nlohmann::json& document) {
+    const auto sum = [&](const nlohmann::json& of) { return sum_text(head, invoice, of); };
+    const bool is_taxed = has_tax(document);
+    const std::size_t columns = columns_of(document);
+    MailText text;
+    for (const auto& line : document.at("lines")) {
         std::string what = line_text(head, line);
         if (line.contains("amount_with_tax")) {
             what = head.say("line.withTax",
@@ -28,19 +39,25 @@ std::string charges_text(const Letterhead& head, const nlohmann::json& invoice,
             what =
                 head.say("line.unitPrice", {{"line", what}, {"price", sum(line.at("unit_price"))}});
         }
-        text +=
-            own_line(head.say(has_tax ? "line.taxedAmount" : "line.amount",
-                              {{"line", what},
-                               {"amount", sum(line.at("amount"))},
-                               {"percent", format_number(head.locale, line.at("tax_percent"))}}));
+        const std::string amount = sum(line.at("amount"));
+        if (!is_taxed) {
+            text += sum_row(head, what, amount);
+            continue;
+        }
+        const std::string rate = head.say(
+            "line.taxRate", {{"percent", format_number(head.locale, line.at("tax_percent"))}});
+        const std::string plain =
+            head.say("line.taxedAmount", {{"line", what}, {"amount", amount}, {"rate", rate}});
+        text += MailText({MailText::Kind::row, plain + '\n', {what, rate, amount}});
     }
-    for (const auto& rate : has_tax ? document.at("taxes") : nlohmann::json::array()) {
-        text += own_line(
-            head.say("document.tax", {{"percent", format_number(head.locale, rate.at("percent"))},
-                                      {"net", sum(rate.at("net"))},
-                                      {"tax", sum(rate.at("tax"))}}));
+    for (const auto& rate : is_taxed ? document.at("taxes") : nlohmann::json::array()) {
+        const std::string label =
+            head.say("sum.tax", {{"percent", format_number(head.locale, rate.at("percent"))},
+                                 {"net", sum(rate.at("net"))}});
+        text += sum_row(head, label, sum(rate.at("tax")), columns);
     }
-    text += fact_line(head, "fact.total", sum(document.at("total")));
+    text += sum_row(head, head.say("sum.total"), sum(document.at("total")), columns,
+                    MailText::Kind::total_row);
     if (document.value("tax_exempt", false)) text += own_line(head.say("document.exempt"));
     return text + own_line(text_member(document, "exemption"));
 }
@@ -53,6 +70,15 @@ std::string own_line(const std::string& value) {
 
 std::string fact_line(const Letterhead& head, const char* key, const std::string& value) {
     return value.empty() ? "" : head.say(key, {{"value", value}}) + '\n';
+}
+
+MailText sum_row(const Letterhead& head, const std::string& label, const std::string& amount,
+                 std::size_t columns, MailText::Kind kind) {
+    std::vector<std::string> cells(columns);
+    cells.front() = label;
+    cells.back() = amount;
+    return MailText(
+        {kind, head.say("line.amount", {{"line", label}, {"amount", amount}}) + '\n', cells});
 }
 
 std::string sum_text(const Letterhead& head, const nlohmann::json& invoice,
@@ -81,13 +107,15 @@ std::string line_text(const Letterhead& head, const nlohmann::json& line) {
     return head.say("line.kind", {{"kind", kind}}) + text;
 }
 
-std::string bill_text(const Letterhead& head, const nlohmann::json& invoice,
-                      const nlohmann::json& charges) {
-    std::string text = charges_text(head, invoice, charges) + '\n';
-    if (invoice.at("paid") != 0) {
-        text += fact_line(head, "fact.paid", sum_text(head, invoice, invoice.at("paid")));
-    }
-    return text + fact_line(head, "fact.balance", sum_text(head, invoice, invoice.at("balance")));
+MailText bill_text(const Letterhead& head, const nlohmann::json& invoice,
+                   const nlohmann::json& charges) {
+    const auto row = [&](const char* key, const char* member, MailText::Kind kind) {
+        return sum_row(head, head.say(key), sum_text(head, invoice, invoice.at(member)),
+                       columns_of(charges), kind);
+    };
+    MailText text = charges_text(head, invoice, charges) + "\n";
+    if (invoice.at("paid") != 0) text += row("sum.paid", "paid", MailText::Kind::row);
+    return text + row("sum.balance", "balance", MailText::Kind::total_row);
 }
 
 std::optional<std::string> card_to_charge_in(const nlohmann::json& invoice) {

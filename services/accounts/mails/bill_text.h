@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
@@ -13,6 +14,10 @@ namespace gavel::accounts {
 std::string own_line(const std::string& value);
 std::string fact_line(const Letterhead& head, const char* key, const std::string& value);
 
+// A row with an amount in its last cell. `columns` is the number of cells in each row of its table.
+MailText sum_row(const Letterhead& head, const std::string& label, const std::string& amount,
+                 std::size_t columns = 2, MailText::Kind kind = MailText::Kind::row);
+
 // An amount of the invoice or receipt, in its currency.
 std::string sum_text(const Letterhead& head, const nlohmann::json& invoice,
                      const nlohmann::json& sum);
@@ -21,8 +26,8 @@ std::string line_text(const Letterhead& head, const nlohmann::json& line);
 
 // The lines, taxes and total of `charges`, which is the invoice or one of its documents, and then
 // what is paid and open on the invoice.
-std::string bill_text(const Letterhead& head, const nlohmann::json& invoice,
-                      const nlohmann::json& charges);
+MailText bill_text(const Letterhead& head, const nlohmann::json& invoice,
+                   const nlohmann::json& charges);
 
 // What decides how a guest pays.
 struct PaymentFacts {

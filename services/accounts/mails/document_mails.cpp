@@ -57,9 +57,9 @@ std::string document_head(const Letterhead& head, const nlohmann::json& invoice,
            fact_line(head, "fact.customer", text_member(invoice, "bidder"));
 }
 
-std::string invoice_text(const Letterhead& head, const nlohmann::json& invoice) {
+MailText invoice_text(const Letterhead& head, const nlohmann::json& invoice) {
     const nlohmann::json& document = invoice.at("documents").back();
-    std::string text =
+    MailText text =
         document_head(head, invoice, document) + '\n' + bill_text(head, invoice, document);
     if (invoice.at("balance") <= 0) return text;
     text += own_line(how_it_is_paid(head, {.card = card_to_charge_in(invoice)}, ""));
@@ -87,10 +87,21 @@ std::string goods_text(const Letterhead& head, const nlohmann::json& receipt) {
         head.say(receipt["goods_or_services"] == false ? "receipt.noGoods" : "receipt.goods"));
 }
 
-std::string gift_receipt_text(const Letterhead& head, const nlohmann::json& receipt) {
+// `cells`: what it was for, the amount paid, the value received, and the gift.
+MailText gift_row(const Letterhead& head, const std::vector<std::string>& cells) {
+    const auto named = [&](const char* key, const std::string& amount) {
+        return "  " + sum_row(head, head.say(key), amount).plain();
+    };
+    const std::string plain = cells[0] + '\n' + named("receipt.paid", cells[1]) +
+                              (cells[2].empty() ? "" : named("receipt.value", cells[2])) +
+                              named("receipt.gift", cells[3]);
+    return MailText({MailText::Kind::row, plain, cells});
+}
+
+MailText gift_receipt_text(const Letterhead& head, const nlohmann::json& receipt) {
     const auto sum = [&](const nlohmann::json& of) { return sum_text(head, receipt, of); };
-    std::string text = receipt_title(head, receipt) + ", " + text_member(receipt, "sale_name") +
-                       ", " + day_text(head, receipt, "date") + '\n';
+    MailText text = receipt_title(head, receipt) + ", " + text_member(receipt, "sale_name") + ", " +
+                    day_text(head, receipt, "date") + '\n';
     for (const auto& earlier : receipt.value("replaces", nlohmann::json::array())) {
         text += own_line(head.say("document.replaces", {{"document", receipt_title(head, earlier)},
                                                         {"day", day_text(head, earlier, "date")}}));
@@ -98,21 +109,23 @@ std::string gift_receipt_text(const Letterhead& head, const nlohmann::json& rece
     text += fact_line(head, "fact.replacedBy", text_member(receipt, "replaced_by"));
     text += '\n' + party_text(head, receipt.at("house")) + '\n' + party_text(head, receipt) + '\n';
     if (receipt.at("lines").empty()) return text + own_line(head.say("receipt.noGift"));
+    const std::vector<std::string> headings{"", head.say("receipt.paid"), head.say("receipt.value"),
+                                            head.say("receipt.gift")};
+    text += MailText({MailText::Kind::heading_row, "", headings});
     for (const auto& line : receipt.at("lines")) {
         const std::string day = day_text(head, line, "date");
         const double value = line.at("value").is_null() ? 0 : line["value"].get<double>();
-        text +=
-            own_line(head.say(value > 0 ? "line.giftWithValue" : "line.gift",
-                              {{"line", (day.empty() ? "" : day + ", ") + line_text(head, line)},
-                               {"amount", sum(line.at("amount"))},
-                               {"value", sum(value)},
-                               {"gift", sum(line.at("gift"))}}));
+        text += gift_row(
+            head, {(day.empty() ? "" : day + ", ") + line_text(head, line), sum(line.at("amount")),
+                   value > 0 ? sum(value) : "", sum(line.at("gift"))});
     }
-    if (receipt.at("discount") != 0)
-        text += fact_line(head, "fact.discount", sum(receipt["discount"]));
-    text += fact_line(head, "fact.gift", sum(receipt.at("gift")));
+    if (receipt.at("discount") != 0) {
+        text += sum_row(head, head.say("sum.discount"), sum(receipt["discount"]), headings.size());
+    }
+    text += sum_row(head, head.say("sum.gift"), sum(receipt.at("gift")), headings.size(),
+                    MailText::Kind::total_row);
     const std::string thanks = text_member(receipt, "text");
-    return text + (thanks.empty() ? "" : '\n' + thanks + '\n') + '\n' + goods_text(head, receipt);
+    return text + (thanks.empty() ? "" : '\n' + thanks + '\n') + "\n" + goods_text(head, receipt);
 }
 
 // The first paragraph about a paper that has a `sale_name`.
@@ -130,11 +143,10 @@ MailButton invoices_button(const Letterhead& head, const std::string& link_secre
 
 Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& invoices,
                    const std::string& link_secret, const std::string& unsubscribe_key) {
-    std::string text;
+    MailText text = thanks_text(head, invoices.front(), false);
     for (const auto& invoice : invoices) {
-        text += (text.empty() ? "" : "\n") + invoice_text(head, invoice);
+        text += (&invoice == &invoices.front() ? "" : "\n") + invoice_text(head, invoice);
     }
-    text.insert(0, thanks_text(head, invoices.front(), false));
     const std::string title = document_title(head, invoices.back().at("documents").back());
     // No payment instructions are passed, because an invoice with an open balance already includes
     // them.
@@ -163,10 +175,10 @@ Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& 
     };
     const bool has_failed = kind == Notice::Kind::charge_failed;
     const bool is_order = kind == Notice::Kind::order_paid;
-    std::string text = say(has_failed ? "card.failed"
-                           : is_order ? "card.orderPaid"
-                                      : "card.charged") +
-                       "\n\n";
+    MailText text = say(has_failed ? "card.failed"
+                        : is_order ? "card.orderPaid"
+                                   : "card.charged") +
+                    "\n\n";
     if (has_failed && card.contains("problem")) text += say("card.saveAnother") + "\n\n";
     if (is_order) {
         bool is_gift = false;
@@ -176,7 +188,7 @@ Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& 
                 is_gift = line.at("kind") == "gift";
             }
         }
-        text.insert(0, thanks_text(head, invoice, is_gift));
+        text = thanks_text(head, invoice, is_gift) + text;
     } else {
         text += bill_text(head, invoice, invoice);
     }
@@ -189,7 +201,7 @@ Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& 
     }
     MailButton button = invoices_button(head, link_secret);
     if (has_failed) button = {head.say("link.pay"), head.say("button.pay"), button.place};
-    button.about = text + '\n' + button.about;
+    button.about = text + "\n" + button.about;
     return head.button_mail(std::move(subject), button);
 }
 
@@ -213,11 +225,11 @@ Mail parcel_mail(const Letterhead& head, const std::vector<nlohmann::json>& parc
 
 Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json>& receipts,
                         const std::string& link_secret, const std::string& unsubscribe_key) {
-    std::string text;
+    MailText text;
+    if (receipts.front().at("gift") > 0) text = thanks_text(head, receipts.front(), true);
     for (const auto& receipt : receipts) {
-        text += (text.empty() ? "" : "\n") + gift_receipt_text(head, receipt);
+        text += (&receipt == &receipts.front() ? "" : "\n") + gift_receipt_text(head, receipt);
     }
-    if (receipts.front().at("gift") > 0) text.insert(0, thanks_text(head, receipts.front(), true));
     const bool corrects = !receipts.back().value("replaces", nlohmann::json::array()).empty();
     const char* const subject = corrects ? "subject.correctedGiftReceipt" : "subject.giftReceipt";
     return head.payment_mail(head.say(subject, {{"house", head.house}}), text, "",

@@ -83,7 +83,7 @@ class EventMailWriter {
         if (is_paid_by_card()) return text;
         const Money total{letter_.facts.at("total_units")};
         if (total.units == 0) return text + say("ticket.free") + '\n';
-        return text + head_.say("fact.total", {{"value", amount(total)}}) + '\n';
+        return text + sum_row(head_, say("sum.total"), amount(total)).plain();
     }
 
     std::string how_to_pay() const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 #include <nlohmann/json.hpp>
+#include <sstream>
 #include <utility>
 
 #include "common/http/network_address.h"
@@ -16,10 +17,27 @@
 namespace gavel::accounts {
 namespace {
 
+std::string first_address_in(const std::string& text) {
+    std::istringstream words(text);
+    for (std::string word; words >> word;) {
+        word.erase(0, word.find_first_not_of("(<\""));
+        if (word.starts_with("mailto:")) word.erase(0, word.find(':') + 1);
+        word = word.substr(0, word.find('?'));
+        word.erase(word.find_last_not_of(".,;:!>\")") + 1);
+        if (is_mail_address(word) && word.find('.', word.find('@')) != std::string::npos)
+            return word;
+    }
+    return "";
+}
+
 Mail mail_of(const Letterhead& head, const MailContent& content, const std::string& plain_text) {
     Mail mail;
     mail.subject = content.subject;
     mail.text = plain_text + "\n\n" + head.house + "\n";
+    if (!head.reply_to.empty()) {
+        mail.text += head.say("reply.hint") + '\n';
+        mail.headers.set("Reply-To", '<' + head.reply_to + '>');
+    }
     mail.sender_name = head.house;
     mail.html = mail_html(head, content);
     if (head.logo != nullptr) mail.pictures.push_back(head.logo);
@@ -37,8 +55,8 @@ Mail with_unsubscribe(const Letterhead& head, MailContent content, std::string p
     Mail mail = mail_of(
         head, content,
         plain_text + '\n' + head.say("link.unsubscribe") + "\n\n" + content.unsubscribe_url);
-    mail.headers = {{"List-Unsubscribe", "<" + head.public_url + "/api/unsubscribe/" + key + ">"},
-                    {"List-Unsubscribe-Post", "List-Unsubscribe=One-Click"}};
+    mail.headers.set("List-Unsubscribe", "<" + head.public_url + "/api/unsubscribe/" + key + ">");
+    mail.headers.set("List-Unsubscribe-Post", "List-Unsubscribe=One-Click");
     return mail;
 }
 
@@ -50,6 +68,7 @@ Letterhead::Letterhead(std::string of_public_url, const nlohmann::json& profile,
     : public_url(std::move(of_public_url)),
       house(normalize_name(text_member(profile, "name"))),
       address(text_member(profile, "address")),
+      reply_to(first_address_in(text_member(profile, "contact"))),
       currency(text_member(profile, "currency")),
       time_zone(text_member(profile, "time_zone")),
       language(mail_texts().language_for(of_language)),
@@ -87,25 +106,25 @@ std::string Letterhead::amount(Money money, const std::string& code) const {
     return format_amount(locale, money, code.empty() ? currency : code);
 }
 
-Mail Letterhead::signed_mail(std::string subject, const std::string& text) const {
-    return mail_of(*this, {std::move(subject), text}, text);
+Mail Letterhead::signed_mail(std::string subject, const MailText& text) const {
+    return mail_of(*this, {std::move(subject), text}, text.plain());
 }
 
 Mail Letterhead::button_mail(std::string subject, const MailButton& button,
                              const std::string& last_words,
                              const std::shared_ptr<const MailFile>& qr_code) const {
     const std::string url = public_url + "/#/" + button.place;
-    return mail_of(*this,
-                   {std::move(subject), button.about, button.label, url, last_words, "", qr_code},
-                   button.about + "\n\n" + url + (last_words.empty() ? "" : "\n\n" + last_words));
+    return mail_of(
+        *this, {std::move(subject), button.about, button.label, url, last_words, "", qr_code},
+        button.about.plain() + "\n\n" + url + (last_words.empty() ? "" : "\n\n" + last_words));
 }
 
-Mail Letterhead::linked_mail(std::string subject, const std::string& text, const MailButton& button,
+Mail Letterhead::linked_mail(std::string subject, const MailText& text, const MailButton& button,
                              const std::string& unsubscribe_key) const {
-    const std::string words = text + '\n' + button.about;
+    const MailText words = text + "\n" + button.about;
     const std::string url = public_url + "/#/" + button.place;
     return with_unsubscribe(*this, {std::move(subject), words, button.label, url},
-                            words + "\n\n" + url + '\n', unsubscribe_key);
+                            words.plain() + "\n\n" + url + '\n', unsubscribe_key);
 }
 
 // Returns false for a loopback address. Only a trial uses such an address, and its recipients open
@@ -118,12 +137,12 @@ bool Letterhead::is_out_of_reach() const {
     return host.ends_with(".local") || (address_in(host) && !is_public(host));
 }
 
-Mail Letterhead::payment_mail(std::string subject, const std::string& text,
+Mail Letterhead::payment_mail(std::string subject, const MailText& text,
                               const std::string& instructions, const MailButton& button,
                               const std::string& unsubscribe_key) const {
     if (!is_out_of_reach()) return linked_mail(std::move(subject), text, button, unsubscribe_key);
-    const std::string words = instructions.empty() ? text : text + '\n' + instructions;
-    return with_unsubscribe(*this, {std::move(subject), words}, words, unsubscribe_key);
+    const MailText words = instructions.empty() ? text : text + "\n" + instructions;
+    return with_unsubscribe(*this, {std::move(subject), words}, words.plain(), unsubscribe_key);
 }
 
 }  // namespace gavel::accounts

@@ -1,5 +1,7 @@
 #include "services/accounts/mails/mail_html.h"
 
+#include <utility>
+
 #include "common/texts/html.h"
 
 // Mail clients drop style sheets, and some support only tables for layout. So the mail is built
@@ -14,6 +16,53 @@ std::string table_html(const std::string& attributes, const std::string& cell_at
                        const std::string& content) {
     return R"(<table role="presentation" cellspacing="0" cellpadding="0" )" + attributes +
            "><tr><td " + cell_attributes + ">\n" + content + "\n</td></tr></table>\n";
+}
+
+std::string code_html(const std::string& code) {
+    return table_html(R"(width="100%")",
+                      R"(align="center" bgcolor="#f5f3ee" )"
+                      R"(style="padding:16px 8px;font:32px monospace;letter-spacing:4px")",
+                      escaped(code));
+}
+
+// The first cell says what the row is about, and the others have numbers.
+std::string row_html(const MailText::Part& row) {
+    std::string style = "padding:8px 0;border-bottom:1px solid #e2dfd6;vertical-align:top";
+    if (row.kind == MailText::Kind::heading_row) style += ";font-size:13px;color:#625e54";
+    if (row.kind == MailText::Kind::total_row) style += ";font-weight:bold";
+    std::string html = "<tr>";
+    for (const std::string& cell : row.cells) {
+        const bool is_first = &cell == &row.cells.front();
+        html.append(R"(<td style=")").append(style);
+        if (!is_first) html += ";padding-left:12px;text-align:right;white-space:nowrap";
+        html.append(R"(">)").append(escaped(cell)).append("</td>");
+    }
+    return html + "</tr>\n";
+}
+
+// Rows share a table if only empty lines are between them.
+std::string text_html(const MailText& text) {
+    std::string html;
+    std::string rows;
+    const auto end_table = [&] {
+        if (rows.empty()) return;
+        html += R"(<table width="100%" cellspacing="0" cellpadding="0" style="margin:16px 0">)";
+        html.append(std::exchange(rows, "")).append("</table>\n");
+    };
+    for (const MailText::Part& part : text.parts()) {
+        const bool is_code = part.kind == MailText::Kind::code;
+        if (!is_code && part.kind != MailText::Kind::words) {
+            rows += row_html(part);
+            continue;
+        }
+        // Titles of lots come from sellers, so a URL in a text does not become a link.
+        const std::string block =
+            is_code ? code_html(part.cells.front()) : paragraphs_html(part.plain, Links::as_text);
+        if (!block.empty()) end_table();
+        html += block;
+    }
+    end_table();
+    return html;
 }
 
 std::string masthead_html(const Letterhead& head) {
@@ -42,8 +91,13 @@ std::string button_html(const MailContent& content, const std::string& accent) {
 }
 
 std::string footer_html(const Letterhead& head, const MailContent& content) {
-    if (content.unsubscribe_url.empty()) return "";
-    return R"(<p style="margin:32px 0 0;font-size:13px"><a style="color:#625e54" href=")" +
+    std::string html;
+    if (!head.reply_to.empty()) {
+        html = R"(<p style="margin:32px 0 0;font-size:13px;color:#625e54">)" +
+               escaped(head.say("reply.hint")) + "</p>";
+    }
+    if (content.unsubscribe_url.empty()) return html;
+    return html + R"(<p style="margin:32px 0 0;font-size:13px"><a style="color:#625e54" href=")" +
            escaped(content.unsubscribe_url) + R"(">)" + escaped(head.say("button.unsubscribe")) +
            "</a></p>";
 }
@@ -53,12 +107,11 @@ std::string footer_html(const Letterhead& head, const MailContent& content) {
 std::string mail_html(const Letterhead& head, const MailContent& content) {
     const std::string accent = head.accent.empty() ? usual_accent : head.accent;
     const std::string subject = escaped(content.subject);
-    // Titles of lots come from sellers, so a URL in a text does not become a link.
     const std::string letter =
         masthead_html(head) + R"(<h1 style="margin:0;font:26px/1.25 Georgia,serif">)" + subject +
-        "</h1>\n" + paragraphs_html(content.text, Links::as_text) + '\n' +
-        qr_code_html(head, content) + button_html(content, accent) +
-        paragraphs_html(content.last_words, Links::as_text) + footer_html(head, content);
+        "</h1>\n" + text_html(content.text) + '\n' + qr_code_html(head, content) +
+        button_html(content, accent) + paragraphs_html(content.last_words, Links::as_text) +
+        footer_html(head, content);
     const std::string sheet = table_html(
         R"(width="100%" style="max-width:600px;table-layout:fixed")",
         R"(align="left" bgcolor="#ffffff" style="padding:24px;border-top:6px solid )" + accent +

@@ -11,7 +11,7 @@ namespace gavel::accounts {
 
 struct MailContent {
     std::string subject;
-    std::string text;
+    MailText text;
     std::string button = {};  // its label; "": there is none
     std::string button_url = {};
     std::string last_words = {};  // below the button

@@ -183,8 +183,12 @@ PaymentFacts payment_facts_of(const std::vector<MailedLot>& lots) {
 
 Mail sign_in_mail(const Letterhead& head, const std::string& link_secret, AccountNumber account,
                   const std::string& code) {
-    const std::string about_code =
-        code.empty() ? "" : head.say("signIn.code", {{"code", code}}) + "\n\n";
+    MailText about_code;
+    if (!code.empty()) {
+        about_code = head.say("signIn.code") + "\n\n" +
+                     MailText({MailText::Kind::code, code + "\n\n", {code}}) +
+                     head.say("signIn.aboutCode") + "\n\n";
+    }
     const std::string about_link =
         account == house_account
             ? head.say("signIn.link", {{"house", head.house}})
@@ -242,7 +246,7 @@ Mail invitation_mail(const Letterhead& head, const std::vector<nlohmann::json>& 
 
 Mail lots_mail(const Letterhead& head, Kind kind, const std::vector<MailedLot>& lots,
                const std::string& link_secret, const std::string& unsubscribe_key) {
-    std::string text;
+    MailText text;
     std::set<std::string> sales;
     for (const MailedLot& lot : lots) {
         if (kind != Kind::won || lot.sale_name.empty() || !sales.insert(lot.sale_name).second)
@@ -252,7 +256,7 @@ Mail lots_mail(const Letterhead& head, Kind kind, const std::vector<MailedLot>& 
     for (const MailedLot& lot : lots) {
         text += sentence_about(head, kind, lot) + '\n';
         if (lot.bill == nullptr) continue;
-        text += '\n' + bill_text(head, *lot.bill, *lot.bill) + (&lot == &lots.back() ? "" : "\n");
+        text += "\n" + bill_text(head, *lot.bill, *lot.bill) + (&lot == &lots.back() ? "" : "\n");
     }
     const auto with_total = [&](const char* key) {
         return head.say(key, {{"total", total_text(head, lots)}});

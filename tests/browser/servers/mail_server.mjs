@@ -95,7 +95,7 @@ export class MailServer {
   // The sign-in code in the first, second, … mail with one to this address.
   code(address, ordinal = 1) {
     return eventually(() => (
-      [...this.texts(address).join().matchAll(/Your code is (\d{8})/g)][ordinal - 1][1]));
+      [...this.texts(address).join().matchAll(/Your code is:?\s+(\d{8})/g)][ordinal - 1][1]));
   }
 
   async close() {

@@ -117,7 +117,7 @@ void Guests::request_code(Guest& guest) {
 
 // The code may be that of a repeated request, and a new leader knows no earlier challenge.
 void Guests::use_code(Guest& guest, const std::string& challenge) {
-    const std::string before = "Your code is ";
+    const std::string before = "Your code is:\n\n";
     const std::string& text = world_.mail_server().inbox(guest.address).back().text;
     if (challenge.empty() || !text.starts_with(before)) return rename(guest);
     const json proof{{"challenge", challenge},

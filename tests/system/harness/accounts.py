@@ -43,7 +43,7 @@ def sign_in_by_code(gavel: Platform, mails: MailServer, email: str, name: str) -
     """REQUIRES: the address has had no mail yet"""
     asked = gavel.call("POST", "/api/sign_in", {"email": email, "with_code": True})
     assert "challenge" in asked.json, str(asked)
-    [code] = re.findall(r"Your code is (\d{8})", text_of(mails.mail_to(email)))
+    [code] = re.findall(r"Your code is:?\s+(\d{8})", text_of(mails.mail_to(email)))
     return _signed_in(gavel.call(
         "POST", "/api/sign_in", {"challenge": asked.json["challenge"], "code": code, "name": name}))
 

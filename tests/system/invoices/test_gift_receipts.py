@@ -90,7 +90,7 @@ class Receipts(ReceiptsTest):
         self.order(self.appeal, bidder=self.ann.name, amount=50)
         self.pay(self.anns, 125)
         self.assertRegex(self.mailed(1)[0],
-                         r"(?s)Raffle: £75\.00, gift £0\.00\n.*Your gift: £50\.00")
+                         r"(?s)Raffle\n  Paid: £75\.00\n  Gift: £0\.00\n.*Your gift: £50\.00")
 
     def test_the_money_of_a_consignor_is_no_gift(self) -> None:
         [consignor] = people(self.gavel, 1, "seller")

@@ -151,7 +151,7 @@ class Codes(MachinesTest):
         self.assert_answer(answer, 202)
         mail = wait_for(lambda: [mail for mail in self.server.mails_to(email)
                                  if link_in(mail) not in before], 15, "the mail arrives")[0]
-        code = re.match(r"Your code is (\d{8})\.", text_of(mail))
+        code = re.match(r"Your code is:\s+(\d{8})\s", text_of(mail))
         self.assertEqual(answer.json["link_only"], code is None)
         proof = {"challenge": answer.json["challenge"], "code": code[1]} if code else None
         return proof, link_in(mail)

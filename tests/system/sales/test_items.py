@@ -211,7 +211,7 @@ class Machines(ItemsTest, MachinesTest):
         self.pay(invoice_path(self.gala, ann), 200)
         [mail] = wait_for(lambda: [one for one in self.server.mails_to("ann@example.org")
                                    if "gift receipt" in one["Subject"]], 40, "the receipt")
-        self.assertIn("Order, 2 × Seat: £200.00, value £120.00, gift £80.00\n"
+        self.assertIn("Order, 2 × Seat\n  Paid: £200.00\n  Value: £120.00\n  Gift: £80.00\n"
                       "Your gift: £80.00\n\nThank you.", text_of(mail))
         wait_for(lambda: self.ask("GET", "/outbox")["mails"] == [], 10, "the mail counts as sent")
 
