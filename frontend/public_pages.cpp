@@ -18,6 +18,7 @@ namespace {
 
 using nlohmann::json;
 
+constexpr std::string_view manifest_path = "/manifest.webmanifest";
 constexpr std::size_t lots_on_page = 100;
 constexpr std::size_t max_sitemap_urls = 50'000;  // see https://www.sitemaps.org/protocol.html
 
@@ -89,6 +90,8 @@ PublicPages::PublicPages(ServiceClient& gateway, const Dashboard& dashboard, std
 
 bool PublicPages::has(std::string_view path) const {
     if (is_front(path)) return dashboard_.has_places();
+    if (path == manifest_path)
+        return dashboard_.has_places() && dashboard_.find(path).file != nullptr;
     if (!id_in(path, "/lots/").empty() || !id_in(path, "/sales/").empty()) return true;
     // A house that serves its own files can have its own robots.txt.
     const bool is_named = path == "/about" || path == "/sales/" || path == "/sales/none" ||
@@ -98,6 +101,7 @@ bool PublicPages::has(std::string_view path) const {
 
 Task<Response> PublicPages::show(JSONRequest request) {
     if (is_front(request.path())) co_return co_await show_front(request);
+    if (request.path() == manifest_path) co_return co_await show_manifest(request);
     if (request.path() == "/robots.txt") {
         co_return as_page(text_response("text/plain; charset=utf-8", robots_text(public_url_)));
     }
@@ -134,6 +138,19 @@ Task<Response> PublicPages::show_front(JSONRequest request) {
     Response response = serve(request, front.file, front.policy.c_str());
     response.headers.set("Vary", "Accept-Encoding, Accept-Language");
     co_return response;
+}
+
+// The app on a home screen has the house's name, unless the house's own files give it another.
+Task<Response> PublicPages::show_manifest(JSONRequest request) {
+    const std::string house = text_in(object_or_null(co_await read_house(request)), "name");
+    const StaticFile& file = *dashboard_.find(manifest_path).file;
+    const std::string policy = content_security_policy();
+    json manifest = object_or_null(file.plain.bytes);
+    if (house.empty() || text_in(manifest, "name") != "Gavel") {
+        co_return serve(request, file, policy.c_str());
+    }
+    manifest["name"] = house;
+    co_return serve(request, StaticFile::of(manifest_path, json_text(manifest)), policy.c_str());
 }
 
 // The sitemap lists the lots of the sales that are not closed. A crawler finds the other lots

@@ -16,8 +16,9 @@
 namespace gavel::frontend {
 
 // Answers for the pages that the server writes: /, /about, /sales/, /sales/ID, /lots/ID,
-// /sitemap.xml and /robots.txt. It reads their content from the gateway, one request after the
-// other, so that no turn of the loop is long. Loop thread only; borrows its parts.
+// /sitemap.xml, /robots.txt and /manifest.webmanifest. It reads their content from the gateway, one
+// request after the other, so that no turn of the loop is long. Loop thread only; borrows its
+// parts.
 class PublicPages {
   public:
     using WallClock = std::function<std::int64_t()>;  // returns Unix time in microseconds
@@ -35,6 +36,7 @@ class PublicPages {
     using Write = std::function<Document(const Site&)>;
 
     Task<Response> show_front(JSONRequest request);
+    Task<Response> show_manifest(JSONRequest request);
     Task<Response> show_sitemap(JSONRequest request);
     Task<Response> show_document(JSONRequest request, Write write);
 

@@ -9,8 +9,8 @@ include(${CMAKE_CURRENT_LIST_DIR}/embed.cmake)
 
 file(GLOB entries RELATIVE ${SOURCES} ${SOURCES}/app.js ${SOURCES}/entries/*.js ${SOURCES}/styles/*.css)
 # These keep their names: browsers, the manual or the server look for them.
-file(GLOB copied RELATIVE ${SOURCES} ${SOURCES}/*.svg ${SOURCES}/*.webmanifest ${SOURCES}/fonts/*.woff2
-     ${SOURCES}/texts/*.json ${SOURCES}/texts/staff/*.json)
+file(GLOB copied RELATIVE ${SOURCES} ${SOURCES}/*.svg ${SOURCES}/*.png ${SOURCES}/*.webmanifest
+     ${SOURCES}/fonts/*.woff2 ${SOURCES}/texts/*.json ${SOURCES}/texts/staff/*.json)
 list(APPEND copied outdated_page.js service_worker.js styles/page.css styles/tokens.css)
 
 file(REMOVE_RECURSE ${BUNDLE})

@@ -122,6 +122,14 @@ class Crawlers(PublicTest):
         for path in f"/sales/{hidden[0]}", f"/lots/{hidden_lots[0]}", f"/sales/{self.gala}?after=x":
             self.assertEqual(self.page(path, 404).meta["robots"], "noindex")
 
+    def test_the_app_on_a_home_screen_has_the_name_of_the_house_and_a_png(self):
+        self.ask("PUT", "/house", {"name": 'Hill "School"'})
+        manifest = json.loads(self.read("/manifest.webmanifest"))
+        self.assertEqual(manifest["name"], 'Hill "School"')
+        [icon] = [one["src"] for one in manifest["icons"] if one["type"] == "image/png"]
+        answer = self.gavel.call("GET", "/" + icon, service="frontend")
+        self.assertTrue(answer.body.startswith(b"\x89PNG"))
+
     def test_a_chat_gets_the_cover_and_the_date_in_the_language_of_the_house(self):
         cover = self.ask("POST", "/images", image_file(1), 201)["hash"]
         self.ask("PUT", "/house", {"name": "Hill School", "language": "de"})
