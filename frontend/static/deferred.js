@@ -106,11 +106,9 @@ async function updateHouse(house) {
 }
 
 function offerLanguages() {
-  const buttons = Object.entries(LANGUAGES).map(([tag, { name: textContent }]) => {
-    const button = element('button', { type: 'button', lang: tag, textContent });
-    button.setAttribute('aria-pressed', String(tag === language));
-    button.addEventListener('click', () => chooseLanguage(tag));
-    return button;
-  });
-  document.getElementById('languages').replaceChildren(...buttons);
+  const choice = document.getElementById('languages');
+  choice.append(...Object.entries(LANGUAGES).map(([tag, { name: textContent }]) => (
+    element('option', { value: tag, lang: tag, textContent, selected: tag === language }))));
+  choice.addEventListener('change', () => chooseLanguage(choice.value));
+  choice.hidden = false;
 }

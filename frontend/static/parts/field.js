@@ -56,11 +56,21 @@ export class Field {
   showProblem(problem) {
     setText(this.#problem, problem ?? '');
     if (problem === null) this.control.removeAttribute('aria-invalid');
-    else this.control.setAttribute('aria-invalid', 'true');
+    else {
+      this.control.setAttribute('aria-invalid', 'true');
+      unfoldAround(this.root);
+    }
     return problem === null;
   }
 
   clear() {
     this.showProblem(null);
   }
+}
+
+function unfoldAround(node) {
+  const details = node.parentElement?.closest('details');
+  if (!details) return;
+  details.open = true;
+  unfoldAround(details);
 }

@@ -52,7 +52,6 @@ export class FormStatus {
     }
     this.show('', 'refused');
     field.showProblem(error.message);
-    field.root.closest('details')?.setAttribute('open', '');
     field.control.focus();
   }
 

@@ -7,11 +7,14 @@ import { element, setData, setText } from './element.js';
 export class WatchButton {
   #id = null;
   #model;
+  #heart = element('span');
+  #words = element('span', { className: 'visually-hidden' });
 
   // model: watchList and standings.
   constructor(model) {
     this.#model = model;
-    this.root = element('button', { className: 'watch', type: 'button' });
+    this.#heart.setAttribute('aria-hidden', 'true');
+    this.root = element('button', { className: 'watch', type: 'button' }, this.#heart, this.#words);
     this.root.addEventListener('click', () => model.watchList.toggle(this.#id));
   }
 
@@ -21,6 +24,8 @@ export class WatchButton {
     this.root.hidden = standings.has(id);
     const isWatched = watchList.has(id);
     setData(this.root, 'watched', String(isWatched));
-    setText(this.root, isWatched ? texts.list.watching : texts.list.watch);
+    setText(this.#heart, isWatched ? '♥\uFE0E' : '♡'); // the selector prevents an emoji
+    this.root.title = isWatched ? texts.list.watching : texts.list.watch;
+    setText(this.#words, this.root.title);
   }
 }

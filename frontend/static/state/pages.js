@@ -19,7 +19,7 @@ const bids = (identity) => identity.mayBid;
  * @type {Record<string, Page>}
  */
 export const PAGES = {
-  'auctions/*': { view: 'AuctionPage', styles: ['auction_page'], section: 'auctions' },
+  'auctions/*': { view: 'AuctionPage', styles: ['auction_page', 'folds'], section: 'auctions' },
   'sales/*/event': { view: 'EventPage', styles: [], section: 'event' },
   'sales/*/live': { view: 'PhonePage', styles: ['auction_page', 'live'], section: 'auctions' },
   'sales/*/give': { view: 'ItemsPage', styles: ['items'], section: 'give' },
@@ -31,8 +31,10 @@ export const PAGES = {
   history: { view: 'HistoryPage', styles: ['tables'] },
   verify: { view: 'VerifyPage', styles: ['tables'] },
   about: { view: 'AboutPage', styles: [] },
-  in: { view: 'SignInPage', styles: ['account'] },
-  account: { view: 'AccountPage', styles: ['account'], may: ({ account }) => account !== null },
+  in: { view: 'SignInPage', styles: ['account', 'tickets'] },
+  account: {
+    view: 'AccountPage', styles: ['account', 'folds'], may: ({ account }) => account !== null,
+  },
   unsubscribe: { view: 'UnsubscribePage', styles: ['account'] },
   hello: { view: 'HelloPage', styles: ['account'] },
   sell: { view: 'SellPage', styles: ['forms'], entry: 'staff', may: ({ maySell }) => maySell },

@@ -298,6 +298,7 @@ scenario('a token is shown once, and works until it is revoked', async (dashboar
     return response.ok ? (await response.json()).accounts[0].name : response.status;
   };
   await dashboard.go('#/account');
+  await dashboard.unfold();
   await button(page, 'New token').click();
   await expectText(page.locator('.new-token code'), /^gavel_/);
   const token = await page.locator('.new-token code').innerText();
@@ -329,6 +330,7 @@ scenario('sellers sell and close their own auctions, and cannot bid on them',
     await withAnother(dashboard, async (other) => {
       const ann = await joinAs(other, 'bidder', 'Ann');
       await other.go(`#/auctions/${dashboard.page.url().split('/').pop()}`);
+      await other.unfold();
       await expectText(other.rules, new RegExp(`Sold by Sue ${number}, who cannot bid\\.`));
       await expectCount(button(other.sale, 'Close the lot'), 0);
       await other.typeBid('9');

@@ -62,18 +62,18 @@ async function signOut({ page, dialog }) {
   await expectText(page.locator('#account'), /^Sign in/);
 }
 
-scenario('a mailed link makes an account', async (dashboard) => {
+scenario('the link in the mail makes an account, too', async (dashboard) => {
   const { page } = dashboard;
   await dashboard.go('#/in');
   const email = page.getByRole('textbox', { name: 'E-mail address' });
+  await page.getByRole('textbox', { name: 'Your name' }).fill('Ann');
   await email.fill('ann');
-  await button(page, 'Send me a link').click();
+  await button(page, 'Send me a code').click();
   await expectText(page.locator('.field-problem:visible').filter({ hasText: /./ }),
     'Write an address like ann@example.org.');
   await email.fill('ann@example.org');
-  await button(page, 'Send me a link').click();
-  await expectText(page.getByRole('status').filter({ hasText: 'on its way' }),
-    'The link is on its way. It works once, within 15 minutes.');
+  await button(page, 'Send me a code').click();
+  await page.getByLabel('Code of eight digits').waitFor();
 
   await dashboard.go(await mails.link('ann@example.org'));
   await button(page, 'Join').click();
@@ -102,7 +102,10 @@ scenario('a stranger signs up from a lot, returns, and awaits approval', async (
   await main.getByText('The house must approve it').waitFor();
   assert.doesNotMatch(await main.innerText(), /gavel link/);
   await page.getByRole('textbox', { name: 'E-mail address' }).fill('eve@example.org');
-  await button(page, 'Send me a link').click();
+  await button(page, 'Send me a code').click();
+  await expectText(page.locator('.field-problem:visible').filter({ hasText: /./ }), 'Write your name.');
+  await page.getByRole('textbox', { name: 'Your name' }).fill('Eve');
+  await button(page, 'Send me a code').click();
   const link = await mails.link('eve@example.org');
   await page.evaluate(() => localStorage.clear()); // a mail program has a browser of its own
   await guest.go(link);
@@ -114,6 +117,23 @@ scenario('a stranger signs up from a lot, returns, and awaits approval', async (
 
   await operator.request('PATCH', `/api/accounts/${operator.number + 1}`, { limit: 500 });
   await page.locator('.bid-main button').waitFor({ timeout: 15_000 * SLOWNESS });
+}, SITE);
+
+scenario('name, address and code lead back to the lot, and place no bid', async (guest, gavel) => {
+  const { page } = guest;
+  const operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');
+  const { id } = await operator.createAuction({ name: 'Jug', starting_bid: 50 });
+  await guest.go(`#/auctions/${id}`);
+  await page.getByRole('link', { name: 'Sign in to bid' }).click();
+  await page.getByRole('textbox', { name: 'Your name' }).fill('Sam Nair');
+  await page.getByRole('textbox', { name: 'E-mail address' }).fill('sam@example.org');
+  await button(page, 'Send me a code').click();
+  await page.getByLabel('Code of eight digits').waitFor();
+  await page.reload(); // as a phone does behind the mail app
+  await page.getByLabel('Code of eight digits').fill(await mails.code('sam@example.org'));
+  await expectEqual(() => new URL(page.url()).pathname, `/lots/${id}`);
+  await expectText(page.locator('#account'), /^Sam Nair/);
+  assert.equal((await operator.request('GET', `/api/auctions/${id}`)).auction.highest_bidder, '');
 }, SITE);
 
 scenario('a stranger signs up for a ticket, returns, and buys once approved', async (guest, gavel) => {

@@ -163,7 +163,7 @@ scenario('a card offers only what the server allows, and a sale ends the first p
 scenario('a house with accounts has no welcome, and no controls on its cards',
   async (dashboard, gavel) => {
     const { page } = dashboard;
-    await expectCount(page.locator('#languages button[lang="de"]'), 1); // the last code has arrived
+    await expectCount(page.locator('#languages option[lang="de"]'), 1); // the last code has arrived
     await expectText(page.locator('#auctions-empty'), 'There are no lots yet.');
     const operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');
     await operator.createAuction({ name: 'Vase', starting_bid: 5 });

@@ -51,6 +51,7 @@ for (const { name, format, explained, high, raised, low, paid } of [
   scenario(`sealed bids (${name}) are secret until the end`, async (dashboard) => {
     await dashboard.sell({ name: `Sealed, ${name}`, startingBid: '10',
       options: (form) => form.getByLabel('Format').selectOption(format) });
+    await dashboard.unfold();
     await expectText(dashboard.rules, explained);
     await dashboard.bid(dashboard.sale, ...high);
     await expectText(dashboard.standing, `Your bid of $${high[1]} is in, hidden until the end.`);
@@ -67,6 +68,7 @@ for (const { name, format, explained, high, raised, low, paid } of [
       await expectText(dashboard.standing, `Your bid of $${raised} is in, hidden until the end.`);
       assert.deepEqual(await says(other, ...high, raised), []);
       assert.deepEqual(await says(dashboard, ...low), []);
+      await other.unfold();
       await expectCount(other.page.getByRole('link', { name: 'Download the proof' }), 0);
 
       await dashboard.close();
@@ -93,6 +95,7 @@ scenario('in a Dutch auction the price falls, and the first bidder who accepts i
       await form.getByLabel('Falls by').fill('15');
       await form.getByLabel('Every … seconds').fill('1');
     } });
+    await dashboard.unfold();
     await expectText(dashboard.rules, /The price falls by \$15\.00 every 1 second, to \$20\.00/);
     await withAnother(dashboard, async (other) => {
       await other.bidAs('ann');

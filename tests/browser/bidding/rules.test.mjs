@@ -27,6 +27,7 @@ scenario('with maximum bids the auction bids for each bidder, and maximums stay 
       await form.getByLabel('Maximum bids').check();
       await stepsOf('5')(form);
     } });
+    await dashboard.unfold();
     await expectText(dashboard.rules, /Bid the most that you would pay/);
     await dashboard.bidMaximum(dashboard.sale, 'ann', '100');
     await expectText(dashboard.standing, 'You lead at $50, your maximum is $100.');
@@ -55,6 +56,7 @@ scenario('with maximum bids the auction bids for each bidder, and maximums stay 
 scenario('eBay’s increments give the lowest valid bid', async (dashboard) => {
   await dashboard.sell({ name: 'By steps', startingBid: '24.5', options: (form) => (
     form.getByLabel('Bid increments').selectOption('growing with the price')) });
+  await dashboard.unfold();
   await expectText(dashboard.rules, /Bid increments grow with the price/);
   await expectText(dashboard.bidButtons.first(), 'Bid $24.50');
   await dashboard.bid(dashboard.sale, 'ann', '24.5');
@@ -82,6 +84,7 @@ scenario('a seller’s own increments give the lowest valid bid', async (dashboa
   await written(dashboard.createForm, '1 below 10\n2.5 below 100\n\n10');
   await dashboard.createForm.getByRole('button', { name: 'Sell this lot' }).click();
   await dashboard.page.getByRole('link', { name: 'See the lot' }).click();
+  await dashboard.unfold();
   await expectText(dashboard.rules,
     /Bid increments: \$1\.00 below \$10\.00, \$2\.50 below \$100\.00, \$10\.00 above\./);
   await dashboard.bid(dashboard.sale, 'ann', '10');
@@ -135,12 +138,14 @@ scenario('the page shows whether the reserve is met, but not its amount', async 
 scenario('“buy now until the first bid” is not possible after a bid', async (dashboard) => {
   await dashboard.sell({ name: 'Before bids', startingBid: '5',
     options: (form) => form.getByLabel('Buy it now for').fill('300') });
+  await dashboard.unfold();
   await expectText(dashboard.rules, /You can buy the lot at once for \$300\.00, until the first bid\./);
   await withAnother(dashboard, async (other) => {
     const buy = other.sale.getByRole('button', { name: 'Buy now for $300' });
     await expectCount(buy, 1);
     await dashboard.bid(dashboard.sale, 'ann', '6');
     await expectCount(buy, 0);
+    await other.unfold();
     await expectText(other.rules, /^(?![\s\S]*\$300)/);
     await dashboard.close();
     await expectText(other.rules, /Sold to ann for \$6\.00\./);
@@ -177,6 +182,7 @@ scenario('a late bid extends an auction with a soft close as often as the seller
       } });
     const end = async () => (
       (await gavel.auctions()).find(({ name }) => name === 'Softly').closing_time);
+    await dashboard.unfold();
     await expectText(dashboard.rules,
       /A bid in the last 4 minutes moves the end to 4 minutes after the bid\. This happens once at most\./);
     const first = await end();
@@ -201,6 +207,7 @@ scenario('no bid extends an auction past its hard end', async (dashboard, gavel)
     } });
   const end = async () => (
     (await gavel.auctions()).find(({ name }) => name === 'Not past').closing_time);
+  await dashboard.unfold();
   await expectText(dashboard.rules,
     /A bid in the last 4 minutes moves the end[\s\S]*The lot ends .+ at the latest\./);
   await expectText(dashboard.rules, /^(?![\s\S]*No bid moves this end)/);

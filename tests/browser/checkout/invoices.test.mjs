@@ -107,6 +107,7 @@ async function finish({ dialog }, name) {
 scenario('an operator enters the house’s details and the fees of a sale', async (dashboard) => {
   const { page } = dashboard;
   await signIn(dashboard, 'operator', '#/operators/house');
+  await dashboard.unfold();
   await field(page, 'Postal address').fill('1 Mill Lane\nHilltown');
   await field(page, 'Tax number').fill('DE 123');
   await field(page, 'IBAN').fill('de89 3704 0044 0532 0130 01');
@@ -119,8 +120,8 @@ scenario('an operator enters the house’s details and the fees of a sale', asyn
 
   await dashboard.go('#/operators/sales/new');
   await field(page, 'Name of the sale').fill('Spring');
-  assert.doesNotMatch(await main(dashboard).innerText(), FEE_WORDS);
-  await page.getByText('Fees (optional)').click();
+  assert.doesNotMatch(await main(dashboard).innerText(), /premium|commission/i);
+  await page.getByText('Fees, tax and delivery').click();
   await shown(page.getByRole('button', { name: 'Add a tier' })).first().click();
   for (const [label, text] of Object.entries({
     'Buyer’s premium in %': '20', 'For the part of the price above': '1000', 'Rate in %': '15 %',
@@ -162,6 +163,7 @@ scenario('an operator enters the house’s details and the fees of a sale', asyn
   await operator.request('POST', `/api/sales/${sale.id}/open`, {});
   await bob.placeBid(lots.Lamp.id, 100);
   await dashboard.go(`#/operators/sales/${sale.id}/edit`);
+  await dashboard.unfold();
   await expectValue(field(page, 'For the part of the price above'), '1000.00');
   await field(page, 'Rate in %').fill('16');
   await press(page, 'Save');

@@ -80,6 +80,7 @@ function assertHas(text, ...parts) {
 scenario('the house enters its bank account', async (dashboard) => {
   const { page } = dashboard;
   await signIn(dashboard, operator, '#/operators/house');
+  await dashboard.unfold();
   for (const [label, text] of Object.entries({
     IBAN: 'CH93 0076 2011 6238 5295 7', BIC: 'ubsw', 'Account holder': 'Friends of Hill',
     'Ground for lines without tax': 'Sold for a private owner.',

@@ -230,7 +230,7 @@ scenario('a view that cannot be loaded without a connection opens when it is bac
       proxy.cut();
       await expectCount(dashboard.createForm.filter({ visible: true }), 1, 30_000 * SLOWNESS);
       // The choice of the language is a deferred feature.
-      await expectCount(dashboard.page.locator('#languages button[lang="de"]'), 1);
+      await expectCount(dashboard.page.locator('#languages option[lang="de"]'), 1);
       dashboard.problems.length = 0; // Chromium logs the failed requests
     }, {
       ...behindProxy,

@@ -24,7 +24,7 @@ const { scenario, server, browser } = scenarios({
 async function visit(page) {
   await page.goto(server().dashboardUrl);
   await expectCount(page.getByRole('article'), 1);
-  await expectCount(page.locator('#languages button[lang="de"]'), 1); // the last code has arrived
+  await expectCount(page.locator('#languages option[lang="de"]'), 1); // the last code has arrived
   return page.evaluate(() => performance.getEntriesByType('resource')
     .map(({ name, transferSize }) => ({ path: new URL(name).pathname, transferSize })));
 }

@@ -160,6 +160,7 @@ scenario('the form of the house keeps what it does not change', async (dashboard
   };
   await joinAs(dashboard, 'operator', 'Oskar');
   await dashboard.go('#/operators/house');
+  await dashboard.unfold();
   await page.getByRole('textbox', { name: 'Name', exact: true }).fill('Hall');
   await save(['Hall', 'Europe/Vienna', undefined, undefined, undefined]);
   await page.getByLabel('Time zone').selectOption('Europe/Paris');
@@ -184,7 +185,8 @@ scenario('people see their sessions and end them', async (dashboard) => {
   const number = await joinAs(dashboard, 'bidder', 'Ann');
   const elsewhere = await Account.join(server(), await linkTo(number), 'Ann');
   await dashboard.go('#/account');
-  const sessions = page.getByRole('region', { name: 'Sessions' }).getByRole('listitem');
+  await page.getByText('Sessions', { exact: true }).click();
+  const sessions = page.locator('.fold[open]').getByRole('listitem');
   await expectCount(sessions, 2);
   await sessions.filter({ hasNotText: 'this browser' }).getByRole('button').click();
   await expectText(sessions, /^Signed in .* \(this browser\)\s+End$/);

@@ -209,6 +209,7 @@ async function prepareLastYear(room) {
 
 async function copySale(room, office) {
   await office.go(pageOf(room, 'edit'));
+  await office.unfold();
   await office.fill({ name: 'Not saved' });
   await office.page.goBack();
   await office.page.goForward();

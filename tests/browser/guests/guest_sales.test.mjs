@@ -223,6 +223,7 @@ scenario('a lot shows each correction, and its bidder gets a notice', async (das
   await expectText(page.locator('.corrections'), /by Olga #\d+\s+Title before: Tea pott/);
   await dashboard.inspect('corrections');
 
+  await dashboard.unfold();
   const proof = await dashboard.download(page.getByRole('link', { name: 'Download the proof' }));
   await page.getByRole('link', { name: 'All events' }).click();
   await eventually(async () => {

@@ -42,6 +42,7 @@ test('the organiser’s story is the same beside her form, and with and without 
   const { operator, sale: { id } } = room;
   const staffPage = (key) => `#/operators/sales/${id}/${key}`;
   const olga = await room.visit('Olga', 'operator', '#/operators/house');
+  await olga.unfold();
   await olga.fill({
     accent: '#7a1230', contact: 'mailto:office@school.example', legal_notice: 'Hill School Trust',
     privacy_notice: 'We keep your name. '.repeat(1_500), payment: 'Cash or card at the desk.',

@@ -164,7 +164,7 @@ export class DashboardPage {
 
   // The page loads some of its code after the first view, and offers the languages last.
   async untilFeaturesLoaded() {
-    await this.page.locator('#languages button').first().waitFor();
+    await this.page.locator('#languages option').first().waitFor({ state: 'attached' });
   }
 
   // Call it before a server's clock advances, since requests that are under way then time out.
@@ -208,6 +208,14 @@ export class DashboardPage {
   async openPage(name) {
     await this.showSidebar();
     await this.page.locator('.frame-menu').getByRole('link', { name, exact: true }).click();
+  }
+
+  // Opens all folded parts of the view, once it shows one.
+  async unfold() {
+    await this.page.locator('.fold:visible').first().waitFor();
+    await this.page.locator('.fold').evaluateAll((folds) => {
+      for (const fold of folds) fold.open = true;
+    });
   }
 
   // Presses a button in the menu of a sale's overview.

@@ -123,6 +123,7 @@ for (const isLive of [true, false]) {
       const kindsIn = async ({ id }) => (await get(`auctions?sale_id=${id}`)).auctions
         .map(({ name, live, units = 1 }) => `${name} ${live !== undefined} ${units}`);
       await field('name').fill('Gala');
+      await otto.unfold();
       await field('sale_currency').fill('GBP');
       await field('closes_at').fill(new Date(Date.now() + 3e8).toISOString().slice(0, 16));
       await field('live').setChecked(isLive);

@@ -85,6 +85,7 @@ scenario('a projector and a guest’s session outlast a crash of the server', as
 scenario('an operator describes the house, and every visitor sees it', async (dashboard, gavel) => {
   await signIn(dashboard, gavel);
   await dashboard.go('#/operators/house');
+  await dashboard.unfold();
   const form = dashboard.page.locator('.house-form');
   await form.getByLabel('Name').fill('Riverside');
   await form.getByLabel('Currency').fill('eur');

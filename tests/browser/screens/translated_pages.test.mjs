@@ -110,7 +110,7 @@ for (const [locale, premiumLine] of chosenLanguages(Object.entries(PREMIUM_LINES
     await expectAttribute(page.locator('html'), 'lang', language);
     await signIn(dashboard, guest);
     await visit('auctions', texts.lot.leadingBelow);
-    await visit(`auctions/${ids.open}`, texts.rules.proxy);
+    await visit(`auctions/${ids.open}`, texts.rules.title);
     await visit(`sales/${ids.sale}/live`, texts.live.ask);
     await visit(`sales/${ids.sale}/give`, 'Tombola');
     await visit(`sales/${ids.sale}/tickets`, texts.tickets.getFree({ count: 1 }));

@@ -129,6 +129,7 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   assert.deepEqual((await operator.request('GET', '/api/settlement')).winners, []);
 
   await field(page, 'Name of the sale').fill('Spring');
+  await dashboard.unfold();
   await field(page, 'First lot ends').fill(await dashboard.localTimeIn(3_600));
   await field(page, 'Seconds between').fill('60');
   await press(page, 'Create the sale');
@@ -472,6 +473,7 @@ scenario('Back keeps the text in the forms of the house and of a sale', async (d
     const terms = shown(page.locator('textarea[name="terms"]'));
     await desk.go('#/operators');
     await desk.go(hash);
+    await desk.unfold();
     await terms.fill('Collect by Friday.');
     await page.goBack();
     await terms.waitFor({ state: 'detached' });

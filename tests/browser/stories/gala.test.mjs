@@ -279,6 +279,7 @@ for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
     room.bob = await room.seat('Bob Stone', '71');
     room.cy = await room.seat('Cy Young', '72', 1_000);
     const otto = await room.visit('Otto', 'operator', '#/operators/house');
+    await otto.unfold();
     await prepare(room, { otto });
     const ann = await room.visit('Ann Lee', 'bidder', '', 1_000);
     const cleo = await room.visit('Cleo', 'clerk', '#/operators');

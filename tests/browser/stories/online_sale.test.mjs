@@ -41,13 +41,9 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await guest.page.setViewportSize(PHONE);
     const email = `${name.toLowerCase()}@example.org`;
     await guest.follow(link);
-    await guest.fill({ email });
-    await guest.press('Send me a link');
-    await guest.go(await mails.link(email));
-    await guest.part('.join-form button').click();
-    await guest.shows('.session-hint', 'Save your name');
-    await guest.fill({ name });
-    await guest.press('Save');
+    await guest.fill({ name, email });
+    await guest.press('Send me a code');
+    await guest.fill({ code: await mails.code(email) });
     const place = hash.replace('#/auctions/', 'lots/');
     await eventually(() => assert.equal(guest.page.url(), new URL(`/${place}`, guest.page.url()).href));
     guests[name] = guest;
@@ -55,6 +51,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
   };
 
   await t.test('the organiser announces the sale, and opens it', async () => {
+    await olga.unfold();
     await olga.fill({ guest_limit: '500' });
     await olga.page.getByLabel('Guests with a saved card').check();
     await olga.press('Save');
@@ -191,6 +188,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
       fees: { premium: [{ percent: 20 }], commission: [{ percent: 10 }] },
     }));
     await olga.go(staffPage('edit'));
+    await olga.unfold();
     await olga.shows('#sale-form', 'sent by post');
     await eventually(async () => assert.equal(await olga.part('[name="name"]').inputValue(), 'Week 12'));
     await olga.part('[name="delivery"]').check();

@@ -70,6 +70,10 @@ async function nameCompanion(sam) {
   await sam.dialog.getByLabel('Meal').selectOption('Vegetarian');
   await sam.confirm('Save');
   await sam.shows('.ticket-rows', 'Sam Nair', '<b>Priya</b>', 'Dinner · Vegetarian');
+  await sam.part('.seat-question').getByLabel('Meal').selectOption('Fish');
+  await sam.press('Save');
+  await sam.shows('.ticket-rows', 'Sam Nair', 'Dinner · Fish', 'Priya');
+  await expectCount(sam.part('.seat-question'), 0);
 }
 
 /**

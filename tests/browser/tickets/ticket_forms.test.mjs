@@ -88,6 +88,7 @@ test('an organiser sells tickets', async (t) => {
   await t.test('a different limit for cards stays until the organiser gives it up', async () => {
     await operator.request('PATCH', path, { guest_limit: 1_000, card_limit: 400 });
     await olga.go(staffPage('edit'));
+    await olga.unfold();
     await olga.fill({ guest_limit: '' });
     await tick('Guests who have paid for a ticket');
     await olga.press('Save');
@@ -98,6 +99,7 @@ test('an organiser sells tickets', async (t) => {
     await olga.shows('.figures', 'Guests');
     await expectSale({ guest_limit: 800, card_limit: 400, tickets_approve: true });
     await olga.go(staffPage('edit'));
+    await olga.unfold();
     await tick('Keep their different limit of €400', false);
     await olga.press('Save');
     await expectSale({ guest_limit: 800, card_limit: 800 });

@@ -7,6 +7,7 @@ import { admissionWords, CardLink } from '../../parts/card_words.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { fold } from '../../parts/fold.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { saleNameOf } from '../../parts/sale_words.js';
 import { ROLE_WORDS } from '../../parts/role_words.js';
@@ -18,6 +19,7 @@ import { DevicePanel } from './device_panel.js';
 import { OwnSignIn } from './own_sign_in.js';
 import { SavedCardPanel } from './saved_card.js';
 import { sessionsPanel } from './session_list.js';
+import { nameHintOf } from './sign_in_ways.js';
 import { returnToPage, wantedPage } from './wanted_page.js';
 
 export class AccountPage {
@@ -28,7 +30,7 @@ export class AccountPage {
   #facts = element('dl', { className: 'facts' });
   #name = new Field(texts.shell.yourName, element('input', {
     name: 'name', maxLength: 255, autocomplete: 'name',
-  }), texts.account.nameHint);
+  }));
   #forBidding = element('p', { className: 'session-hint' }, texts.account.forBidding, ' ',
     element('a', { href: '#/in', textContent: texts.shell.signIn }));
   #next = element('p', { className: 'session-hint' });
@@ -66,9 +68,9 @@ export class AccountPage {
     this.root = element('div', { className: 'view narrow-view' }, this.#heading,
       this.#next, this.#cardLink.root, this.#forBidding, this.#facts, renaming, this.#card.root,
       this.#device.root, this.#recovery,
-      this.#signIn.root, this.#sessions.root, this.#tokens.root,
-      element('section', { className: 'panel' },
-        element('h3', { textContent: texts.account.signOut }), this.#signOutForm()));
+      this.#signIn.root, element('section', { className: 'panel' },
+        element('h3', { textContent: texts.account.signOut }), this.#signOutForm()),
+      this.#sessions.root, this.#tokens.root);
   }
 
   open({ query }) {
@@ -91,7 +93,8 @@ export class AccountPage {
       : admissionWords(sale) || texts.account.awaitsApproval);
     this.#cardLink.draw(asksName ? null : sale, { onlyIfNeeded: true });
     this.#card.draw(true);
-    setText(this.#heading, displayName(`#${account.number}`));
+    setText(this.#heading, account.name === '' ? this.title : displayName(`#${account.number}`));
+    this.#name.setHint(nameHintOf(this.#model));
     this.#forBidding.hidden = !account.for_bidding;
     this.#recovery.hidden = !this.#identity.isOperator;
     this.#tokens.root.hidden = account.for_bidding;
@@ -170,8 +173,7 @@ class Tokens {
         return '';
       });
     });
-    this.root = element('section', { className: 'panel' },
-      element('h3', { textContent: texts.account.tokens }),
+    this.root = fold(texts.account.tokens,
       element('p', { className: 'note', textContent: texts.account.tokensHint }),
       this.#list.root, form);
   }

@@ -4,6 +4,7 @@ import { updateIdentity } from '../../connection/session.js';
 import { formatFullTime } from '../../format/locale.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
+import { fold } from '../../parts/fold.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { texts } from '../../texts/texts.js';
 import { CredentialList } from './credential_list.js';
@@ -21,8 +22,7 @@ export function sessionsPanel(identity) {
   const form = element('form', {}, statusLine());
   const list = new SessionList(identity, new FormStatus(form));
   form.prepend(list.root);
-  const root = element('section', { className: 'panel', ariaLabel: texts.account.sessions },
-    element('h3', { textContent: texts.account.sessions }),
+  const root = fold(texts.account.sessions,
     element('p', { className: 'note', textContent: texts.account.sessionsHint }), form);
   return { root, update: () => list.update() };
 }

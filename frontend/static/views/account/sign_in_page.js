@@ -9,7 +9,7 @@ import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { takeOver } from '../../state/device_state.js';
 import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/texts.js';
-import { SignInWays } from './sign_in_ways.js';
+import { nameHintOf, SignInWays } from './sign_in_ways.js';
 import {
   pageOfLink, returnToDoor, returnToPage, wantDoor, wantedPage, wantPage,
 } from './wanted_page.js';
@@ -55,9 +55,10 @@ export class SignInPage {
   #form;
   #name = new Field(texts.shell.yourName, element('input', {
     name: 'name', maxLength: 255, autocomplete: 'name',
-  }), texts.account.nameHint);
+  }));
   #status;
   #ways;
+  #content;
   #forGuests = element('p');
   #forOperators = element('p', { className: 'note' },
     texts.account.operatorsLink, ' ', element('code', { textContent: 'gavel link' }));
@@ -82,10 +83,12 @@ export class SignInPage {
       this.#usesLink = true;
       requestDraw();
     });
-    this.#ways = new SignInWays(identity, () => this.#leave());
-    this.root = element('div', { className: 'view narrow-view welcome' }, this.#heading,
+    this.#ways = new SignInWays(identity, () => this.#leave(), () => this.draw());
+    this.#content = element('div', {}, this.#heading,
       this.#failure, this.#words, this.#form, this.#ways.root, this.#forGuests, this.#forOperators,
       element('div', { className: 'join-choices' }, this.#continue, this.#useLink));
+    this.root = element('div', { className: 'view narrow-view welcome' }, this.#content,
+      this.#ways.code.root);
   }
 
   // path: in/SECRET, in/LOT/SECRET for a link in a message about a lot, or in/purchases/SECRET.
@@ -115,7 +118,12 @@ export class SignInPage {
     this.#name.control.value = this.#identity.chosenName;
     this.#name.clear();
     this.#status.show('');
+    this.#ways.code.resume();
     this.#checkLink();
+  }
+
+  close() {
+    this.#ways.code.close();
   }
 
   async #checkLink() {
@@ -143,7 +151,10 @@ export class SignInPage {
     const joins = hasLink && (account === null || this.#usesLink);
     this.#form.hidden = !joins || this.#check !== null;
     this.#name.root.hidden = !this.#asksName;
-    this.#ways.draw(!joins && (account === null || account.for_bidding));
+    this.#name.setHint(nameHintOf(this.#model));
+    this.#content.hidden = this.#ways.code.isOpen;
+    this.#ways.draw(!joins && (account === null || account.for_bidding),
+      this.#isForStaff || account !== null);
     this.#forGuests.hidden = joins || account !== null || this.#identity.isOpenMode
       || this.#isSpent;
     this.#forOperators.hidden = joins || account !== null

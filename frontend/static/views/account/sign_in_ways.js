@@ -1,4 +1,4 @@
-// Ways to sign in without a link from an operator: passkey, another site, and e-mail.
+// Ways to sign in without a link from an operator: e-mail, passkey, and another site.
 
 import { askPasskey, hasPasskeys } from '../../connection/passkeys.js';
 import { signIn } from '../../connection/session.js';
@@ -6,7 +6,9 @@ import { write } from '../../connection/writes.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { nameProblem } from '../../state/identity.js';
 import { language, texts } from '../../texts/texts.js';
+import { CodeScreen } from '../tickets/code_screen.js';
 import { wantedId } from './wanted_page.js';
 
 export class SignInWays {
@@ -14,24 +16,32 @@ export class SignInWays {
   #onSignedIn;
   #passkey;
   #provider = element('a', { className: 'button', href: 'api/sign_in/provider' });
+  #name = new Field(texts.shell.yourName,
+    element('input', { name: 'name', maxLength: 255, autocomplete: 'name' }));
+  #address = emailField('');
+  #send = element('button', { className: 'button button-primary' });
   #email;
 
-  constructor(identity, onSignedIn) {
+  // onChange() is called when the screen for the code opens or closes.
+  constructor(identity, onSignedIn, onChange) {
     this.#identity = identity;
     this.#onSignedIn = onSignedIn;
     this.#passkey = this.#passkeyForm();
     this.#email = this.#emailForm();
-    this.root = element('div', { className: 'sign-in-ways' }, this.#passkey,
-      element('div', { className: 'join-choices' }, this.#provider), this.#email);
+    this.code = new CodeScreen(identity, this.#address.control, onChange, onSignedIn);
+    this.root = element('div', { className: 'sign-in-ways' }, this.#email, this.#passkey,
+      element('div', { className: 'join-choices' }, this.#provider));
   }
 
-  // isOffered: false hides all ways.
-  draw(isOffered) {
+  // isOffered: false hides all ways. The staff's mails have only a link, and no code.
+  draw(isOffered, isForStaff) {
     const { ways, provider } = this.#identity;
     this.#passkey.hidden = !isOffered || !hasPasskeys || !ways.includes('passkey');
     this.#provider.hidden = !isOffered || !ways.includes('provider');
     setText(this.#provider, texts.account.signInWith({ site: provider }));
     this.#email.hidden = !isOffered || !ways.includes('email');
+    this.#name.root.hidden = isForStaff;
+    setText(this.#send, isForStaff ? texts.account.sendLink : texts.account.sendCode);
   }
 
   #passkeyForm() {
@@ -55,20 +65,32 @@ export class SignInWays {
   }
 
   #emailForm() {
-    const email = emailField(texts.account.emailHint);
-    const form = element('form', { className: 'stacked-form', noValidate: true }, email.root,
-      element('button', { className: 'button', textContent: texts.account.sendLink }),
-      statusLine());
+    const [name, email] = [this.#name, this.#address];
+    const form = element('form', { className: 'stacked-form', noValidate: true }, name.root,
+      email.root, this.#send, statusLine());
     const status = new FormStatus(form);
     form.addEventListener('submit', (event) => {
       event.preventDefault();
-      if (!email.showProblem(emailProblem(email.control))) return;
-      const fields = { email: email.value, language, auction_id: wantedId() ?? undefined };
-      status.follow((onRetry) => write('POST', 'api/sign_in', fields, onRetry),
-        () => texts.account.linkSent);
+      const hasName = name.root.hidden || name.showProblem(nameProblem(name.value));
+      if (!email.showProblem(emailProblem(email.control)) || !hasName) return;
+      const lot = wantedId() ?? undefined;
+      if (name.root.hidden) {
+        const fields = { email: email.value, language, auction_id: lot };
+        status.follow((onRetry) => write('POST', 'api/sign_in', fields, onRetry),
+          () => texts.account.linkSent);
+      } else {
+        const question = { email: email.value, name: name.value.trim(), lot, wish: true };
+        status.follow((onRetry) => this.code.ask(question, onRetry), () => '');
+      }
     });
     return form;
   }
+}
+
+// Empty where other bidders see a paddle or a number instead of her name.
+export function nameHintOf({ house, sales }) {
+  const isHidden = house.profile.bidder_names === 'hidden' || sales.current?.has_paddles;
+  return isHidden ? '' : texts.account.nameHint;
 }
 
 export function emailField(hint) {

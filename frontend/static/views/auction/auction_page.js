@@ -5,6 +5,7 @@ import { auctionPath } from '../../connection/writes.js';
 import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN } from '../../limits.js';
 import { element, setData, setText } from '../../parts/element.js';
+import { fold } from '../../parts/fold.js';
 import { unitWords } from '../../parts/live_words.js';
 import { notesOf, worthOf } from '../../parts/lot_notes.js';
 import { hashOf } from '../../parts/router.js';
@@ -115,6 +116,7 @@ class Parts {
   #notes = element('p', { className: 'lot-note data' });
   #watch;
   #standing;
+  #outbid = element('strong', { className: 'bar-outbid', textContent: texts.lot.outbid });
   #price;
   #time;
   #bidForm;
@@ -139,6 +141,7 @@ class Parts {
     this.#watch = new WatchButton(model);
     this.#standing = new StandingStrip(model.standings);
     this.#price = new AuctionPrice(model.clock);
+    this.#price.root.append(this.#outbid);
     this.#time = new AuctionTime(model.clock);
     this.#bidForm = new BidForm(id, model);
     this.#actions = new AuctionActions(id, model);
@@ -159,9 +162,7 @@ class Parts {
       this.#selling.root, this.#actions.root);
     this.#details = element('div', { className: 'lot-details' },
       this.#description, this.#corrections.root, this.#bidsPanel.root, this.#rules.root,
-      element('section', { className: 'panel proof' },
-        element('h3', { textContent: texts.lot.more }),
-        element('p', { textContent: texts.lot.proofWords }),
+      fold(texts.lot.more, element('p', { textContent: texts.lot.proofWords }),
         element('p', { className: 'proof-links' }, this.#proof, this.#receipts,
           link('#/verify', texts.lot.verify),
           link(hashOf(['history'], { auction: id }), texts.lot.events))));
@@ -200,6 +201,7 @@ class Parts {
     const fees = feesOf(auction, this.#model.sales);
     this.#standing.draw(auction, this.#highestOffer(auction), fees,
       this.#model.identity.consentIn(auction.sale_id) !== undefined);
+    this.#outbid.hidden = this.#model.standings.of(auction) !== 'outbid';
     this.#price.draw(auction);
     this.#time.draw(auction);
     this.#bidForm.draw(auction);

@@ -260,7 +260,8 @@ export class BidForm {
     if (isScheduled(auction)) return texts.bid.opens({ time: formatFullTime(rules.opens_at) });
     if (!identity.mayBid) {
       if (identity.account !== null) return '';
-      return identity.mayRegister ? texts.bid.needsAccount : texts.bid.needsCard;
+      if (!identity.mayRegister) return texts.bid.needsCard;
+      return `${texts.bid.needsAccount} ${admissionWords(this.#sale)}`.trim();
     }
     if (this.#awaitsApproval) return admissionWords(this.#sale) || texts.account.awaitsApproval;
     if (this.#sellsToItself) {

@@ -5,6 +5,7 @@ import { shortened } from '../../format/text.js';
 import { SOFT_CLOSE_MAX_TIMES, TEXT_SHOWN } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { feeSentences } from '../../parts/fee_words.js';
+import { fold } from '../../parts/fold.js';
 import { displayName } from '../../state/account_names.js';
 import { hasBids, isOpen } from '../../state/auction.js';
 import {
@@ -12,25 +13,34 @@ import {
 } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 
+// The result, the opening, the reserve and the fees stay visible.
 export class RulesPanel {
-  #list = element('ul', { className: 'rules-list' });
+  #visible = element('ul', { className: 'rules-list' });
+  #folded = element('ul', { className: 'rules-list' });
+  #fold = fold(texts.rules.title, this.#folded);
   #drawn = '';
-
-  constructor() {
-    this.root = element('section', { className: 'panel rules' },
-      element('h3', { textContent: texts.rules.title }), this.#list);
-  }
+  root = element('div', { className: 'rules' }, this.#visible, this.#fold);
 
   draw(auction, fees = {}) {
-    const sentences = auction.rules === null ? []
-      : [...sentencesOf(auction), ...feeSentences(fees, auction.currency)];
-    this.root.hidden = sentences.length === 0;
-    const drawn = sentences.join('\n');
+    const lists = auction.rules === null ? [[], []]
+      : [[...newsOf(auction), ...feeSentences(fees, auction.currency)], sentencesOf(auction)];
+    const drawn = JSON.stringify(lists);
     if (drawn === this.#drawn) return;
     this.#drawn = drawn;
-    this.#list.replaceChildren(...sentences.map((textContent) => (
-      element('li', { className: 'data', textContent }))));
+    [this.#visible.hidden, this.#fold.hidden] = lists.map(({ length }) => length === 0);
+    [this.#visible, this.#folded].forEach((list, i) => list.replaceChildren(
+      ...lists[i].map((textContent) => element('li', { className: 'data', textContent }))));
   }
+}
+
+function newsOf(auction) {
+  const { rules, currency, sale_id: saleId } = auction;
+  if (rules.outcome) return [outcomeOf(rules, (amount) => formatMoney(amount, currency), saleId)];
+  if (!isOpen(auction)) return [];
+  const opens = isScheduled(auction) && rules.opens_at > 0;
+  return [opens && texts.rules.opens({ time: formatFullTime(rules.opens_at) }),
+    rules.reserve_met === false && texts.rules.reserveNotMet,
+    rules.reserve_met === true && texts.rules.reserveMet].filter(Boolean);
 }
 
 function sentencesOf(auction) {
@@ -40,9 +50,6 @@ function sentencesOf(auction) {
   const sentences = [];
   const add = (condition, make) => { if (condition) sentences.push(make()); };
 
-  add(rules.outcome, () => outcomeOf(rules, money, auction.sale_id));
-  add(open && isScheduled(auction) && rules.opens_at > 0,
-    () => texts.rules.opens({ time: formatFullTime(rules.opens_at) }));
   add(rules.format === 'sealed_first_price', () => texts.rules.sealed);
   add(rules.format === 'vickrey', () => texts.rules.vickrey);
   add(rules.dutch, () => texts.rules.dutch(
@@ -51,8 +58,6 @@ function sentencesOf(auction) {
   add(auction.live, () => texts.live.rule);
   add(rules.proxy, () => texts.rules.proxy);
   add(hasIncrements(rules), () => incrementsRule(rules.increments, money));
-  add(open && rules.reserve_met === false, () => texts.rules.reserveNotMet);
-  add(open && rules.reserve_met === true, () => texts.rules.reserveMet);
   add(open && rules.can_buy_now, () => (rules.buy_now_policy === 'always'
     ? texts.rules.buyNowAlways : texts.rules.buyNow)({ price: money(rules.buy_now_price) }));
   add(rules.soft_close, () => (open && isAtItsLastEnd(auction)

@@ -103,8 +103,8 @@ export const STAFF_PAGES = {
   },
 
   edit: {
-    name: texts.staff.editTitle, view: 'SaleForm', styles: ['forms', 'tiers'], may: operator,
-    group: 'prepare', help: OF_LOTS, applies: isSale, withoutSale: 'desk',
+    name: texts.staff.editTitle, view: 'SaleForm', styles: ['forms', 'tiers', 'folds'],
+    may: operator, group: 'prepare', help: OF_LOTS, applies: isSale, withoutSale: 'desk',
   },
   page: {
     name: texts.announcing.title, view: 'AnnouncementForm', styles: ['forms', 'announcement'],
@@ -230,8 +230,8 @@ export const STAFF_PAGES = {
     group: 'house', help: OF_LOTS,
   },
   new: {
-    name: texts.staff.newSale, view: 'SaleForm', styles: ['forms', 'tiers'], may: operator,
-    group: 'house', help: OF_LOTS, under: 'sales',
+    name: texts.staff.newSale, view: 'SaleForm', styles: ['forms', 'tiers', 'folds'],
+    may: operator, group: 'house', help: OF_LOTS, under: 'sales',
   },
   people: {
     name: texts.operators.people, view: 'PeoplePage', styles: ['tables'], may: desk, group: 'house',
@@ -242,8 +242,8 @@ export const STAFF_PAGES = {
     help: 'checkout.html#a-guest-has-paid-too-much',
   },
   house: {
-    name: texts.room.house, view: 'HouseForm', styles: ['forms'], may: operator, group: 'house',
-    help: 'setup.html#the-house',
+    name: texts.room.house, view: 'HouseForm', styles: ['forms', 'folds'], may: operator,
+    group: 'house', help: 'setup.html#the-house',
   },
   setup: {
     name: texts.setup.title, view: 'SetupPage', styles: ['forms', 'invoices', 'setup'],

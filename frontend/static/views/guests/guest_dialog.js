@@ -6,7 +6,7 @@ import {
   changeGuests, createAccount, lacksLimit, nameAccount, readGuestPage,
 } from '../../connection/guests.js';
 import { bytesOf } from '../../format/text.js';
-import { BIDDER_BYTES, TABLE_BYTES } from '../../limits.js';
+import { BIDDER_BYTES, TABLE_BYTES, USUAL_EVENT_SECONDS } from '../../limits.js';
 import { check, textInput } from '../../parts/controls.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
@@ -67,7 +67,8 @@ export function askForGuest(model, sale, guest) {
   const limit = new SaleLimitField(model).sentAs('limit', 'guests[0].limit');
   limit.follow(sale);
   const table = tableField(guest?.table ?? '');
-  const here = check('checked_in', texts.guests.checkedIn, guest?.checked_in ?? true);
+  const here = check('checked_in', texts.guests.checkedIn,
+    guest?.checked_in ?? areDoorsOpen(sale, model.clock.now()));
   const partyFields = new PartyFields(sale, guest);
   const proposesLimit = () => guest === null || getsUsualLimit(sale, guest, here.control.checked);
   const drawLimit = () => limit.showPresent(proposesLimit() ? undefined : guest?.limit);
@@ -103,6 +104,15 @@ export function askForGuest(model, sale, guest) {
       return saved;
     },
   });
+}
+
+/**
+ * Without a date, the opening of the sale stands for the event.
+ * @param {Sale} sale
+ * @param {number} now
+ */
+function areDoorsOpen({ starts_at: start, state }, now) {
+  return start ? now >= start - USUAL_EVENT_SECONDS : state !== 'PREVIEW';
 }
 
 /**

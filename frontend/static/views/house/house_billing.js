@@ -32,13 +32,14 @@ export class HouseBilling {
       element('textarea', { name: 'gift_receipt_text', rows: 3 }), texts.fees.receiptHint),
   };
 
-  rows = [
-    this.#fields.address.root,
+  address = this.#fields.address.root;
+  paymentRows = [
+    element('div', { className: 'field-row' }, this.#fields.iban.root, this.#fields.bic.root),
+    this.#fields.account_holder.root, this.#fields.payment_link.root,
+  ];
+  taxRows = [
     element('div', { className: 'field-row' },
       this.#fields.tax_number.root, this.#fields.tax_exemption.root),
-    element('div', { className: 'field-row' }, this.#fields.iban.root, this.#fields.bic.root),
-    this.#fields.account_holder.root,
-    this.#fields.payment_link.root,
     this.#fields.gift_receipt_text.root,
   ];
 

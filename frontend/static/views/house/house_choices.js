@@ -19,9 +19,9 @@ export class HouseChoices {
   /** @type {Record<string, string | null>} */
   #profile = {};
 
+  zone = this.#fields[0].root;
   /** @type {HTMLElement[]} */
-  rows = [this.#fields.slice(0, 2), this.#fields.slice(2)].map((fields) => (
-    element('div', { className: 'field-row' }, ...fields.map(({ root }) => root))));
+  others = this.#fields.slice(1).map(({ root }) => root);
 
   /** @param {Record<string, string | null>} profile */
   show(profile) {

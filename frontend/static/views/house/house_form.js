@@ -13,6 +13,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { PictureField } from '../selling/picture_field.js';
 import { HouseBilling } from './house_billing.js';
 import { HouseChoices } from './house_choices.js';
+import { FormGroups } from '../frame/form_groups.js';
 import { UnsavedChanges } from '../frame/unsaved_changes.js';
 
 export class HouseForm {
@@ -37,6 +38,7 @@ export class HouseForm {
   ];
   #billing = new HouseBilling();
   #choices = new HouseChoices();
+  #groups;
   #form;
   #status;
   #unsaved;
@@ -44,11 +46,19 @@ export class HouseForm {
 
   constructor({ identity, house }) {
     this.#house = house;
-    const form = element('form', { className: 'house-form', noValidate: true },
-      this.#name.root, this.#logo.root,
-      element('div', { className: 'field-row' }, this.#currency.root, this.#accent.root),
-      ...[...this.#texts, ...this.#notices].map(({ root }) => root),
-      ...this.#billing.rows, ...this.#choices.rows,
+    const [hours, payment, terms] = this.#texts.map(({ root }) => root);
+    const [contact, ...notices] = this.#notices.map(({ root }) => root);
+    this.#groups = new FormGroups([
+      [texts.room.groupContact, [this.#billing.address, contact, hours]],
+      [texts.room.groupPayment, [payment, ...this.#billing.paymentRows]],
+      [texts.room.groupTax, this.#billing.taxRows],
+      [texts.room.groupTerms, [terms, ...notices]],
+      [texts.room.groupNames, this.#choices.others],
+    ]);
+    const form = element('form', { className: 'house-form', noValidate: true }, this.#name.root,
+      element('div', { className: 'field-row' }, this.#currency.root, this.#choices.zone),
+      element('div', { className: 'field-row' }, this.#logo.root, this.#accent.root),
+      this.#groups.root,
       element('div', { className: 'form-end' },
         element('button', { className: 'button button-primary', textContent: texts.selling.save }),
         statusLine()));
@@ -84,6 +94,7 @@ export class HouseForm {
     }
     this.#billing.show(profile);
     this.#choices.show(profile);
+    this.#groups.draw();
     this.#status.show('');
   }
 

@@ -11,6 +11,7 @@ import { Story } from '../../parts/paragraphs.js';
 import { Picture } from '../../parts/picture.js';
 import { hashOf } from '../../parts/router.js';
 import { itemsTabOf, saleNameOf } from '../../parts/sale_words.js';
+import { isAnnounced } from '../../state/sales.js';
 import { texts } from '../../texts/texts.js';
 import { HeldOrder } from './held_order.js';
 import {
@@ -90,7 +91,10 @@ export class ItemsPage {
     if (sale === undefined) return;
     const isFirst = (/** @type {Api.Item} */ item) => (
       Number(this.#areTicketsFirst ? item.admits === true : isAppeal(item)));
-    for (const item of [...this.#items.all].sort((a, b) => isFirst(b) - isFirst(a))) {
+    // The page of an announced event offers the tickets.
+    const hidesTickets = isAnnounced(sale) && sale.appeal_count && !this.#areTicketsFirst;
+    const shown = this.#items.all.filter((item) => !hidesTickets || !isTicket(item));
+    for (const item of shown.sort((a, b) => isFirst(b) - isFirst(a))) {
       const card = this.#cards.get(item.id) ?? new ItemCard();
       if (!this.#cards.has(item.id)) this.#list.append(card.root);
       this.#cards.set(item.id, card);

@@ -46,7 +46,9 @@ export function askForItem(sale, firstKind, item) {
     form.price.setHint(isTicket ? texts.ticketing.priceHint : '');
     // Only the first ticket asks, so that a later one does not overturn the organiser's answer.
     atDoor.root.hidden = !isTicket || Boolean(sale.ticket_count) || !lacksWayToPay(sale);
-    if (!item?.admits && !item?.available_in_preview) presentation.proposeEarly(isTicket);
+    if (!item?.admits && !item?.available_in_preview) {
+      presentation.proposeEarly(isTicket || (isAppeal && !item));
+    }
   };
   kind.control.addEventListener('input', showKind);
   showKind();

@@ -1,4 +1,4 @@
-// Makes accounts for guests, and prints a card with a sign-in code for each.
+// Prints a card with a sign-in code for each listed guest, or for new accounts.
 
 import { changeGuests, readGuests } from '../../connection/guests.js';
 import { RequestError } from '../../connection/requests.js';
@@ -15,6 +15,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { PageSale } from '../frame/page_sale.js';
 import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
 import { houseLine, PrintForm, PrintPanel, withLimit } from './print_panel.js';
+import { SlipLinks } from './slip_links.js';
 
 export class CardsPage {
   #model;
@@ -27,15 +28,18 @@ export class CardsPage {
   #limit;
   #sale;
   #form;
+  #links;
+  #listed = new PrintForm([], texts.operators.slipsForListed, () => this.#makeForListed());
   #result = new PrintPanel();
 
   constructor(model) {
     this.#model = model;
     this.#limit = new SaleLimitField(model);
     this.#sale = new PageSale(model);
+    this.#links = new SlipLinks(model, true);
     this.#form = new PrintForm([this.#count, this.#first, this.#limit],
       texts.operators.makeCards, () => this.#make());
-    this.root = element('div', { className: 'view sheet print-view' },
+    this.root = element('div', { className: 'view sheet print-view' }, this.#listed.root,
       element('p', { className: 'lead', textContent: texts.operators.cardsHint }), this.#form.root,
       this.#result.root);
   }
@@ -47,6 +51,20 @@ export class CardsPage {
 
   draw() {
     this.#limit.follow(this.#sale.sale);
+    this.#listed.root.hidden = this.#sale.sale === null;
+  }
+
+  #makeForListed() {
+    const { sale } = this.#sale;
+    const { status } = this.#listed;
+    const getsSlip = ({ listed, role, state }) => listed && role === 'bidder' && state === 'active';
+    status.follow(
+      async () => this.#links.make((await readGuests(sale.id)).filter(getsSlip), status),
+      (slips) => {
+        if (slips.length === 0) return texts.operators.nobodyListed;
+        this.#result.show(cardsOf(slips, this.#model, sale), slips[0].link);
+        return texts.operators.cardsReady({ count: slips.length });
+      });
   }
 
   #make() {

@@ -5,11 +5,10 @@ import { Loader } from '../../connection/loader.js';
 import { readSale } from '../../connection/reads.js';
 import { editSale, saveItem } from '../../connection/staff_requests.js';
 import { formatForField } from '../../format/amounts.js';
-import { localTimeOf, readLocalTime } from '../../format/dates.js';
 import { bytesOf } from '../../format/text.js';
-import { DESCRIPTION_BYTES, PLACE_BYTES, USUAL_EVENT_SECONDS } from '../../limits.js';
+import { DESCRIPTION_BYTES } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
-import { button, textInput, TimeField } from '../../parts/controls.js';
+import { button } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
@@ -20,6 +19,7 @@ import { UnsavedChanges } from '../frame/unsaved_changes.js';
 import { readOptional } from '../selling/catalogue_fields.js';
 import { PictureField } from '../selling/picture_field.js';
 import { askToMailGuests } from '../ticketing/guest_mail.js';
+import { EventFields } from './event_fields.js';
 import { SponsorFields } from './sponsor_fields.js';
 
 /**
@@ -35,18 +35,14 @@ export class AnnouncementForm {
   /** @type {Entries} */
   #before = {};
   #cover = new PictureField(texts.announcing.cover, 'photograph');
-  #start = new TimeField(texts.announcing.start, 'starts_at', texts.announcing.startHint);
-  #end = new TimeField(texts.announcing.end, 'ends_at', texts.announcing.endHint);
-  #seconds = USUAL_EVENT_SECONDS; // the end follows a change of the start at this distance
-  #place = new Field(texts.announcing.place, textInput('place'));
+  #event = new EventFields();
   #story = new Field(texts.announcing.story, element('textarea', { name: 'description', rows: 8 }),
     texts.announcing.storyHint);
   #goal = new AmountField(texts.orders.goal, { name: 'goal' }, texts.announcing.goalHint);
   #sponsors = new SponsorFields();
   #tell = button(texts.ticketing.mail, () => this.#mailGuests());
   #form = element('form', { className: 'house-form', noValidate: true }, this.#cover.root,
-    element('div', { className: 'field-row' }, this.#start.root, this.#end.root),
-    this.#place.root, this.#story.root, this.#goal.root, this.#sponsors.root,
+    ...this.#event.nodes, this.#story.root, this.#goal.root, this.#sponsors.root,
     element('div', { className: 'form-end' },
       element('button', { className: 'button button-primary', textContent: texts.selling.save }),
       this.#tell, statusLine()));
@@ -72,12 +68,6 @@ export class AnnouncementForm {
           this.#reach),
         element('div', { className: 'event' }, this.#intro.root, this.#sponsorList.root)));
     this.root = element('div', { className: 'view' }, this.#unsaved.root, this.#body);
-    this.#start.control.addEventListener('input', () => {
-      const { at } = readLocalTime(this.#start.value);
-      if (this.#end.root.hidden) return;
-      this.#end.control.value = at ? localTimeOf(at + this.#seconds) : '';
-    });
-    this.#end.control.addEventListener('input', () => this.#noteLength());
     this.#form.addEventListener('input', () => this.#drawPreview());
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();
@@ -101,15 +91,9 @@ export class AnnouncementForm {
   /** @param {Api.Sale} sale */
   #fill(sale) {
     this.#sale = sale;
-    for (const field of [this.#start, this.#end, this.#place, this.#story, this.#goal]) {
-      field.clear();
-    }
+    for (const field of [this.#story, this.#goal]) field.clear();
     this.#cover.hash = sale.cover ?? null;
-    this.#start.control.value = sale.starts_at ? localTimeOf(sale.starts_at) : '';
-    this.#end.control.value = sale.ends_at ? localTimeOf(sale.ends_at) : '';
-    this.#end.root.hidden = sale.ends_at === undefined;
-    this.#noteLength();
-    this.#place.control.value = sale.place ?? '';
+    this.#event.show(sale);
     this.#story.control.value = sale.description ?? '';
     this.#goal.control.value = sale.goal ? formatForField(sale.goal, sale.currency) : '';
     this.#sponsors.sponsors = sale.sponsors ?? [];
@@ -122,13 +106,6 @@ export class AnnouncementForm {
     this.#drawPreview();
   }
 
-  /** The seconds from the start to the end; NaN if the form lacks one of them. */
-  get #length() {
-    return Number(readLocalTime(this.#end.value).at) - Number(readLocalTime(this.#start.value).at);
-  }
-
-  #noteLength() { this.#seconds = this.#length > 0 ? this.#length : USUAL_EVENT_SECONDS; }
-
   /**
    * The form's current values. A value that cannot be parsed counts as empty.
    * @param {Api.Sale} sale
@@ -136,9 +113,8 @@ export class AnnouncementForm {
    */
   #entriesIn({ currency }) {
     return {
-      cover: this.#cover.hash, starts_at: readLocalTime(this.#start.value).at ?? null,
-      ends_at: readLocalTime(this.#end.value).at ?? null,
-      place: this.#place.value.trim() || null, goal: this.#goal.peek({ currency }) || null,
+      cover: this.#cover.hash, ...this.#event.values,
+      goal: this.#goal.peek({ currency }) || null,
       description: this.#story.value.trim(), sponsors: this.#sponsors.sponsors,
     };
   }
@@ -156,9 +132,7 @@ export class AnnouncementForm {
     const isShort = (/** @type {Field} */ field, /** @type {number} */ most) => (
       field.showProblem(bytesOf(field.value.trim()).length > most ? texts.selling.tooLong : null));
     const isRight = [
-      this.#cover.check(), this.#start.read(0) !== undefined, isShort(this.#place, PLACE_BYTES),
-      this.#end.read(0) !== undefined
-        && this.#end.showProblem(this.#length <= 0 ? texts.announcing.endWanted : null),
+      this.#cover.check(), this.#event.check(),
       isShort(this.#story, DESCRIPTION_BYTES),
       readOptional(this.#goal, this.#sale?.currency ?? null) !== undefined, this.#sponsors.check(),
     ].every(Boolean);

@@ -1,4 +1,4 @@
-// The fees in the form of a sale. They are folded away until a sale has some.
+// The fees in the form of a sale.
 
 import { formatForField } from '../../format/amounts.js';
 import { AmountField } from '../../parts/amount_field.js';
@@ -20,13 +20,11 @@ export class FeeFields {
     .sentAs('fees.commission_tax_percent');
   #shown = '';
 
-  root = element('details', { className: 'more-options' },
-    element('summary', { textContent: texts.fees.title }),
-    element('div', { className: 'fee-fields' },
-      element('p', { className: 'note', textContent: texts.fees.hint }), this.#premium.root,
-      element('div', { className: 'field-row' }, this.#premiumTax.root, this.#hammerTax.root),
-      this.#commission.root,
-      element('div', { className: 'field-row' }, this.#lotFee.root, this.#commissionTax.root)));
+  root = element('div', { className: 'fee-fields' },
+    element('p', { className: 'note', textContent: texts.fees.hint }), this.#premium.root,
+    element('div', { className: 'field-row' }, this.#premiumTax.root, this.#hammerTax.root),
+    this.#commission.root,
+    element('div', { className: 'field-row' }, this.#lotFee.root, this.#commissionTax.root));
 
   /** @param {import('../frame/sale_field.js').Sale | null} sale */
   show(sale) {
@@ -39,7 +37,6 @@ export class FeeFields {
     this.#lotFee.control.value = fees.lot_fee ? formatForField(fees.lot_fee, currency) : '';
     this.#lotFee.clear();
     this.#commissionTax.show(fees.commission_tax_percent);
-    this.root.open = Object.keys(fees).length > 0;
     this.#shown = this.#entries;
   }
 
@@ -60,11 +57,8 @@ export class FeeFields {
       lot_fee: hasLotFee ? this.#lotFee.read({ currency, zero: true }) : null,
       commission_tax_percent: this.#commissionTax.read(),
     });
-    if (members.every(([, value]) => value !== undefined)) {
-      return Object.fromEntries(members.filter(([, value]) => value !== null));
-    }
-    this.root.open = true;
-    return undefined;
+    if (members.some(([, value]) => value === undefined)) return undefined;
+    return Object.fromEntries(members.filter(([, value]) => value !== null));
   }
 
   get #entries() {

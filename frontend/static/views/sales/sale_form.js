@@ -16,9 +16,11 @@ import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { hashOf } from '../../parts/router.js';
 import { texts } from '../../texts/staff_texts.js';
 import { timeZones } from '../house/house_choices.js';
+import { FormGroups } from '../frame/form_groups.js';
 import { UnsavedChanges } from '../frame/unsaved_changes.js';
 import { RuleOptions } from '../selling/rule_options.js';
 import { LimitFields } from '../ticketing/limit_fields.js';
+import { EventFields } from './event_fields.js';
 import { FeeFields } from './fee_fields.js';
 
 /** @typedef {import('../frame/sale_field.js').Sale} Sale */
@@ -49,6 +51,9 @@ export class SaleForm {
   #rehearsal = check('rehearsal', texts.staff.rehearsal);
   #rules;
   #fees = new FeeFields();
+  // Only of a new sale. The page Event changes them later, and offers to tell the guests.
+  #event = new EventFields();
+  #groups;
   #button = element('button', { className: 'button button-primary' });
   #form;
   #status;
@@ -63,12 +68,18 @@ export class SaleForm {
     this.#rules.purpose = 'defaults';
     const row = (/** @type {{root: HTMLElement}[]} */ ...fields) => (
       element('div', { className: 'field-row' }, ...fields.map(({ root }) => root)));
+    this.#groups = new FormGroups([
+      [texts.staff.groupBidding, [row(this.#opens, this.#closes), this.#interval.root,
+        element('div', {}, element('p', {}, element('b', {}, texts.staff.defaults)),
+          this.#rules.root)]],
+      [texts.staff.groupBidders, [this.#limits.root]],
+      [texts.staff.groupFees, [this.#fees.root, this.#delivery.root]],
+      [texts.staff.groupOthers,
+        [this.#zone.root, this.#terms.root, this.#video.root, this.#listed.root]],
+    ]);
     this.#form = element('form', { className: 'house-form', id: 'sale-form', noValidate: true },
-      this.#name.root, row(this.#currency, this.#zone),
-      row(this.#opens, this.#closes), this.#interval.root, this.#limits.root, this.#terms.root,
-      this.#video.root,
-      element('div', {}, element('h4', { textContent: texts.staff.defaults }), this.#rules.root),
-      this.#fees.root, this.#delivery.root, this.#listed.root, this.#rehearsal.root,
+      row(this.#name, this.#currency), ...this.#event.nodes, this.#groups.root,
+      this.#rehearsal.root,
       element('div', { className: 'form-end' }, this.#button, statusLine()));
     this.#status = new FormStatus(this.#form);
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
@@ -119,12 +130,16 @@ export class SaleForm {
     }
     // Before the first sale the page cannot know whether the house takes cards.
     this.#limits.show(sale, (sale === null ? sales.all : [sale]).some((one) => one.takes_cards));
+    if (sale === null) this.#limits.propose(this.#currency.value || null);
+    this.#event.show(sales.all.some((one) => one.ends_at === undefined) ? {} : { ends_at: null });
+    for (const node of this.#event.nodes) node.hidden = sale !== null;
     this.#rules.sale = sale;
     this.#fees.show(sale);
     this.#currency.control.disabled = sale !== null && sale.lot_count > 0;
     this.#opens.control.disabled = sale !== null && sale.state !== 'PREVIEW';
     this.#rehearsal.root.hidden = sale !== null;
     this.#before = sale === null ? {} : this.#entries;
+    this.#groups.draw();
   }
 
   /** The form's values, keyed by their names in a request. */
@@ -167,6 +182,7 @@ export class SaleForm {
     if (this.#fees.hasChanged) fields.fees = this.#fees.read(isCode ? currency : null);
     const isRight = [
       this.#name.showProblem(name === '' ? texts.staff.nameWanted : tooLong(name, SALE_NAME_BYTES)),
+      this.#event.check(),
       this.#currency.showProblem(isCode ? null : texts.selling.currencyWanted),
       !isReversed || this.#closes.showProblem(texts.staff.endBeforeOpening),
       this.#interval.showProblem(isInterval ? null
@@ -189,7 +205,8 @@ export class SaleForm {
     this.#status.follow(async (/** @type {() => void} */ onRetry) => {
       let sale = { id: id ?? '' };
       if (id === null) {
-        const given = Object.entries(fields).filter(([, value]) => value !== null);
+        const given = Object.entries({ ...fields, ...this.#event.values })
+          .filter(([, value]) => value !== null);
         const { name, currency } = this.#entries;
         sale = await createSale({
           ...Object.fromEntries(given), name, currency, rehearsal: this.#rehearsal.control.checked,

@@ -1,4 +1,5 @@
-// Asks for the postal address and the tax number of a buyer or a consignor.
+// Asks for the postal address and the tax number of a buyer or a consignor, and for the name if
+// her account has none.
 
 import { write } from '../../connection/writes.js';
 import { bytesOf } from '../../format/text.js';
@@ -6,13 +7,17 @@ import { ADDRESS_BYTES, INVOICE_TEXT_BYTES } from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
+import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/texts.js';
 
 /**
  * @param {Party} party with an account
  * @param {boolean} isOwn
  */
-export function askForAddress({ account, address, tax_number: number }, isOwn) {
+export function askForAddress({ account, name: known, address, tax_number: number }, isOwn) {
+  const name = new Field(isOwn ? texts.shell.yourName : texts.tickets.guestName,
+    element('input', { name: 'name', maxLength: 255, autocomplete: isOwn ? 'name' : 'off' }));
+  const needsName = () => !known && field.value.trim() !== '';
   const field = new Field(texts.invoice.address, element('textarea', {
     name: 'address', rows: 4, value: address ?? '', autocomplete: isOwn ? 'street-address' : 'off',
   }), texts.invoice.addressHint);
@@ -21,9 +26,15 @@ export function askForAddress({ account, address, tax_number: number }, isOwn) {
   const fits = (/** @type {typeof field | typeof tax} */ one, /** @type {number} */ most) => (
     one.showProblem(bytesOf(one.value.trim()).length > most ? texts.invoice.addressTooLong : null));
   return askAndSend({
-    title: texts.invoice.address, action: texts.account.save, content: [field.root, tax.root],
-    read: () => (fits(field, ADDRESS_BYTES) && fits(tax, INVOICE_TEXT_BYTES)
+    title: texts.invoice.address, action: texts.account.save,
+    content: [...known ? [] : [name.root], field.root, tax.root],
+    read: () => (name.showProblem(needsName() ? nameProblem(name.value) : null)
+      && fits(field, ADDRESS_BYTES) && fits(tax, INVOICE_TEXT_BYTES)
       ? { address: field.value.trim(), tax_number: tax.value.trim() } : null),
-    send: (fields, onRetry) => write('PUT', `api/accounts/${account}/address`, fields, onRetry),
+    send: async (fields, onRetry) => {
+      const path = `api/accounts/${account}`;
+      if (needsName()) await write('PATCH', path, { name: name.value.trim() }, onRetry);
+      return write('PUT', `${path}/address`, fields, onRetry);
+    },
   });
 }

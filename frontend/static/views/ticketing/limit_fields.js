@@ -2,7 +2,7 @@
 // with a saved card. The form keeps both equal, unless the sale already has different ones.
 
 import { formatForField } from '../../format/amounts.js';
-import { formatMoneyBriefly } from '../../format/locale.js';
+import { decimalsOf, formatMoneyBriefly } from '../../format/locale.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { check } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
@@ -10,6 +10,8 @@ import { texts } from '../../texts/staff_texts.js';
 import { readOptional } from '../selling/catalogue_fields.js';
 
 /** @typedef {Pick<Api.SaleChange, 'guest_limit' | 'card_limit' | 'tickets_approve'>} Limits */
+
+const PROPOSED_LIMIT = 1_000;
 
 export class LimitFields {
   /** @type {Limits} as the server has them */
@@ -49,6 +51,15 @@ export class LimitFields {
       texts.ticketing.keepCardLimit({ amount: formatMoneyBriefly(ofCards ?? 0, currency) }));
     this.#shown = this.#entries;
     this.#draw();
+  }
+
+  /**
+   * For a new sale, so that guests who have paid for a ticket need not wait for the desk.
+   * @param {string | null} currency
+   */
+  propose(currency) {
+    this.#amount.control.value = String(PROPOSED_LIMIT * (decimalsOf(currency) === 0 ? 100 : 1));
+    this.#tickets.control.checked = true;
   }
 
   /**

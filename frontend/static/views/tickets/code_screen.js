@@ -19,7 +19,8 @@ const DIGITS = 8;
  * @template Wish
  * @typedef {object} Question
  * @property {string} email
- * @property {string} page the address to which the mailed link leads
+ * @property {string} [page] the address to which the mailed link leads
+ * @property {string} [lot] the id of the lot or sale to which it leads instead
  * @property {string} [name] for an account that has none
  * @property {string} [outlook] says what follows the code
  * @property {Wish} [wish] plain data for onCode
@@ -84,11 +85,11 @@ export class CodeScreen {
    * @param {OnRetry} onRetry
    */
   async ask(question, onRetry) {
-    const { email, page } = question;
+    const { email, page, lot } = question;
     this.#question = question;
     /** @type {{answer: Api.SignInMail}} */
     const { answer } = await write(
-      'POST', 'api/sign_in', { email, page, language, with_code: true }, onRetry);
+      'POST', 'api/sign_in', { email, page, auction_id: lot, language, with_code: true }, onRetry);
     if (question !== this.#question) return;
     const state = { ...this.#entry, codeStep: { question, challenge: answer.challenge } };
     if (this.#entry.codeStep) history.replaceState(state, '');

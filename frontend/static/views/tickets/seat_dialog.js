@@ -32,12 +32,20 @@ export function askForSeat(sale, seat, title, { needsName = false } = {}) {
       ? { name: ifChanged(name, seat.name), answer: ifChanged(answer, seat.answer) } : null),
     send: async (change, onRetry) => {
       if (change.name !== undefined || change.answer !== undefined) {
-        const seats = [{ id: seat.id, ...change }];
-        await write('PATCH', `${salePath(sale.id)}/seats`, { seats }, onRetry);
+        await changeSeat(sale, { id: seat.id, ...change }, onRetry);
       }
       return change.name ?? seat.name ?? '';
     },
   });
+}
+
+/**
+ * @param {Api.Sale} sale
+ * @param {{id: string, name?: string, answer?: string}} change
+ * @param {OnRetry} onRetry
+ */
+export function changeSeat({ id }, change, onRetry) {
+  return write('PATCH', `${salePath(id)}/seats`, { seats: [change] }, onRetry);
 }
 
 /**
@@ -52,7 +60,7 @@ function textControl(name, value) {
  * @param {string[]} choices
  * @param {string} given it stays a choice, even if the organiser has removed it
  */
-function answerControl(choices, given) {
+export function answerControl(choices, given) {
   if (choices.length === 0) return textControl('answer', given);
   return element('select', { name: 'answer' }, ...[...new Set(['', ...choices, given])].map(
     (value) => new Option(value || texts.tickets.noAnswer, value, false, value === given)));
