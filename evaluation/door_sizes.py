@@ -50,7 +50,8 @@ def arrivals_ms(urls: list[str]) -> list[float]:
 
 def restart_ms(executable: str, folder: Path) -> float:
     with ExitStack() as running:
-        return milliseconds(lambda: running.enter_context(start(executable, folder)))
+        took = milliseconds(lambda: running.enter_context(start(executable, folder)))
+    return took
 
 
 def main() -> int:

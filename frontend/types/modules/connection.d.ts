@@ -70,6 +70,7 @@ declare module '*/server_clock.js' {
   class ServerClock {
     now(): number;
   }
+  const serverClock: ServerClock;
 }
 
 declare module '*/session.js' {

@@ -16,7 +16,6 @@ declare module '*/auction.js' {
   function winnerOf(auction: Lot): string;
   function lotNumberOf(auction: Lot): string;
   function numberKey(number: string): string;
-  function searchable(words: string): string;
 }
 
 declare module '*/house.js' {

@@ -141,7 +141,7 @@ class Parts {
     this.#watch = new WatchButton(model);
     this.#standing = new StandingStrip(model.standings);
     this.#price = new AuctionPrice(model.clock);
-    this.#price.root.append(this.#outbid);
+    this.#price.root.prepend(this.#outbid);
     this.#time = new AuctionTime(model.clock);
     this.#bidForm = new BidForm(id, model);
     this.#actions = new AuctionActions(id, model);
@@ -161,11 +161,12 @@ class Parts {
       this.#standing.root, this.#bar, this.#bidForm.root, this.#actions.buy, this.#seller.root,
       this.#selling.root, this.#actions.root);
     this.#details = element('div', { className: 'lot-details' },
-      this.#description, this.#corrections.root, this.#bidsPanel.root, this.#rules.root,
-      fold(texts.lot.more, element('p', { textContent: texts.lot.proofWords }),
+      this.#description, this.#corrections.root, this.#bidsPanel.root,
+      element('div', {}, this.#rules.root, fold(texts.lot.more,
+        element('p', { textContent: texts.lot.proofWords }),
         element('p', { className: 'proof-links' }, this.#proof, this.#receipts,
           link('#/verify', texts.lot.verify),
-          link(hashOf(['history'], { auction: id }), texts.lot.events))));
+          link(hashOf(['history'], { auction: id }), texts.lot.events)))));
     this.nodes = [
       this.#gallery.root,
       element('div', { className: 'lot-side' },

@@ -21,11 +21,13 @@ import { checkTable, tableField } from './guest_dialog.js';
 
 /** @type {Job} */
 export function askToChange(model, sale, guests) {
-  const what = new Field(texts.staff.what, select('what', {
+  /** @type {Record<string, string>} */
+  const choices = {
     limit: texts.account.limit, table: texts.guests.table, paddle: texts.guests.numberPaddles,
     here: texts.guests.checkIn, away: texts.guests.checkOut,
     ...marksComing(sale) && { coming: texts.guests.coming, invited: texts.guests.onlyInvited },
-  }));
+  };
+  const what = new Field(texts.staff.what, select('what', choices));
   const limit = new SaleLimitField(model);
   limit.follow(sale);
   const table = tableField('');

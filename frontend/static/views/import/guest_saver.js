@@ -170,9 +170,8 @@ export class GuestSaver {
   /** @param {GuestRow} row */
   #noteNamed(row) {
     const card = this.#created.get(row);
-    const { email, address, ...fields } = row.fields;
     this.#waiting.delete(row.account);
-    if (card) this.cards.push({ ...card, ...this.#hasPaddles && { paddle: null }, ...fields });
+    if (card) this.cards.push({ ...card, ...this.#hasPaddles && { paddle: null }, ...row.fields });
   }
 }
 

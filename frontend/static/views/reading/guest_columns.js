@@ -63,8 +63,9 @@ const areCounts = (values) => values.every((cell) => Number(cell) <= PARTY_SIZE 
 /** @type {Fields[string]} */
 export const COMPANIONS_COLUMN = {
   label: texts.importing.companions, fits: areCounts,
-  names: ['', 'additional guests, number of additional guests, extra guests, plus ones, companions, '
-    + 'how many guests are you bringing, begleitpersonen, anzahl begleitpersonen, accompagnants, '
+  names: ['', 'additional guests, number of additional guests, extra guests, plus ones, '
+    + 'companions, how many guests are you bringing, '
+    + 'begleitpersonen, anzahl begleitpersonen, accompagnants, '
     + 'acompañantes, accompagnatori, introducés'],
 };
 

@@ -51,7 +51,7 @@ export class SaleForm {
   #rehearsal = check('rehearsal', texts.staff.rehearsal);
   #rules;
   #fees = new FeeFields();
-  // Only of a new sale. The page Event changes them later, and offers to tell the guests.
+  // Only of a new sale. The public page's form changes them, and offers to tell the guests.
   #event = new EventFields();
   #groups;
   #button = element('button', { className: 'button button-primary' });

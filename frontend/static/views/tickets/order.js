@@ -142,7 +142,9 @@ export class Order {
       keep_card: keepsCardUpTo > 0 ? { up_to: keepsCardUpTo } : undefined,
     };
     if (paysNow) return askForCardPage(path, { ...fields, pay_now: true }, returnHash, onRetry);
-    return (await write('POST', path, fields, onRetry)).answer;
+    /** @type {{answer: {order?: Api.Order, orders?: Api.Order[]}}} */
+    const { answer } = await write('POST', path, fields, onRetry);
+    return answer;
   }
 
   /** @param {RequestError} error */
