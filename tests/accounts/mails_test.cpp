@@ -80,7 +80,8 @@ TEST_CASE("a bill is a table in HTML, and has a line for each row in plain text"
     const nlohmann::json paper = parse_json(R"({"amount_units": 1000000, "invoice": {
         "currency": "EUR", "sale_name": "Gala", "total": 119, "paid": 100, "balance": 19,
         "taxes": [{"percent": 19, "net": 100, "tax": 19}], "lines": [
-        {"kind": "hammer", "lot_number": "4", "name": "<td>", "amount": 100, "tax_percent": 19}]}})");
+        {"kind": "hammer", "lot_number": "4", "name": "<td>", "amount": 100,
+         "tax_percent": 19}]}})");
     const Mail mail = card_mail(head_for("en"), Notice::Kind::charge_succeeded, paper, "LINK");
     CHECK(cells_of(mail) ==
           "Lot 4, &lt;td&gt;|tax 19 %|€100.00\nTax 19 % on €100.00||€19.00\nTotal||€119.00\n"

@@ -304,6 +304,7 @@ scenario('a token is shown once, and works until it is revoked', async (dashboar
   const token = await page.locator('.new-token code').innerText();
   assert.equal(await owner(token), 'Ann');
   await dashboard.page.reload();
+  await dashboard.unfold();
   const revoke = page.getByRole('button', { name: /^Revoke/ });
   await expectCount(revoke, 1);
   assert.ok(!(await page.content()).includes(token));

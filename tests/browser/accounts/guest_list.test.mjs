@@ -109,7 +109,7 @@ scenario('an operator corrects an address, and mails follow the guest’s langua
   await eventually(async () => assert.ok(
     (await guest.page.evaluate(async () => (await fetch('api/me')).json())).account));
   const stored = guest.page.waitForResponse((answer) => answer.request().method() === 'PATCH');
-  await guest.press('Français');
+  await guest.page.getByLabel('Language', { exact: true }).selectOption('Français');
   await stored;
   await room.api('POST', `invoices/${ann.number}/lines`, { kind: 'donation', amount: 50 });
   await room.api('POST', `invoices/${ann.number}/payments`, { amount: 50, method: 'cash' });

@@ -146,6 +146,7 @@ scenario('a guest who taps just after she was outbid is asked to press again', a
 scenario('scrolling does not delay a bid', async (dashboard, gavel) => {
   await openLot(dashboard, gavel);
   const { page } = dashboard;
+  await page.evaluate(() => { document.body.style.minHeight = '200vh'; }); // room to scroll
   const writes = await recordWrites(dashboard);
   await stopClock(dashboard);
   const higher = button(dashboard.sale, 'Bid $110');

@@ -32,6 +32,7 @@ scenario('a downloaded receipt and proof pass the check, and an altered act is s
     await expectText(dashboard.standing, 'You lead at $7.50.');
     await gavel.placeBid(id, 'cy', 9);
     await dashboard.go(`#/auctions/${id}`);
+    await page.getByText('Proof and bid receipts').click();
     await page.getByRole('link', { name: 'My bid receipts' }).click();
     const row = dashboard.ownBids.filter({ hasText: 'Bid $7.50' });
     await expectText(row, /^Receipted\s+Outbid\s+Bid \$7\.50/);

@@ -108,8 +108,7 @@ test('the organiser’s story is the same beside her form, and with and without 
   await expectText(visitor.page.locator('.lot-title'), 'Head teacher for a day');
   assert.deepEqual(visitor.problems, []);
   const ann = await room.visit('Ann', 'bidder', `#/sales/${id}/give`, 2_000);
-  await ann.shows('.item-cards', 'A new library', 'fills a shelf',
-    'Available once the sale opens', 'A seat at dinner', 'Buy');
+  await ann.shows('.item-cards', 'A new library', 'fills a shelf', 'Other amount');
   assert.deepEqual(room.problems, []);
 });
 

@@ -53,7 +53,7 @@ async function prepare(room, { otto }) {
   const { items } = await room.api('GET', 'items');
   const unsold = { count: 0, total: 0, givers: [] };
   assert.deepEqual(items, [
-    { id: '1', name: 'A new roof', levels: [1000, 500, 100], goal: 5000, ...unsold },
+    { id: '1', name: 'A new roof', levels: [1000, 500, 100], goal: 5000, available_in_preview: true, ...unsold },
     { id: '2', name: 'Dinner', price: 100, stock: 5, left: 5, value: 60, ...unsold },
     { id: '3', name: 'Tombola', price: 1.1, value: 0, ...unsold },
   ]);

@@ -70,7 +70,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
   });
 
   await t.test('a stranger buys tickets and gives at once', async () => {
-    const dee = await room.visit(null, null, `#/sales/${id}/give`);
+    const dee = await room.visit(null, null, `#/sales/${id}/give?first=tickets`);
     guests.Dee = dee;
     await dee.page.setViewportSize(PHONE);
     await dee.press('Buy');
@@ -80,7 +80,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await dee.fill({ code: await mails.code('dee@example.org') });
     await dee.follow('Back');
     await dee.shows('.held-order', 'Your order of €30 is not paid yet');
-    await dee.follow('Give');
+    await dee.go(`#/sales/${id}/give?first=tickets`);
     await dee.shows('.item-cards', '18 left');
     await dee.inspect('held-order');
     await dee.follow('Pay €30 by card');

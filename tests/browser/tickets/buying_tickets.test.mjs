@@ -253,7 +253,7 @@ test('in a house without card payments', async (t) => {
     await sam.shows('.ticket-card', '2 seats, paid');
     await gala.edit({ place: 'The Gym', capacity: 12 });
     await sam.shows('.ticket-card', 'The Gym');
-    await sam.follow('Give');
+    await sam.go(`#/sales/${gala.sale.id}/give?first=tickets`);
     await sam.shows('.item-cards', 'Table of eight', '1 left');
     await sam.go(`${gala.form}?q1=1`);
     await sam.press('Buy 1 ticket for €45');

@@ -54,7 +54,7 @@ test('who is coming', async (t) => {
     await desk.press('Søren Bjørk');
     await desk.dialog.getByLabel('Coming without a ticket').check();
     await desk.confirm('Save');
-    await desk.shows('.guest-counts', '3 of 5');
+    await desk.shows('.guest-counts', '5 people, 3 are here');
   });
 
   await t.test('a walk-in gets her ticket after she has paid, with no request to pay', async () => {
@@ -97,7 +97,7 @@ test('who is coming', async (t) => {
 
   await t.test('the printed list is in the order of surnames, and feeds who is coming', async () => {
     await desk.go(at('guest_sheet'));
-    await desk.shows('.guest-sheet', '4 of 8', 'No answer', '8', 'Aaron Abbot', 'Mr. Bob Adams',
+    await desk.shows('.guest-sheet', '8 people, 4 are here', 'No answer', '8', 'Aaron Abbot', 'Mr. Bob Adams',
       'Søren Bjørk', 'Ida Lund', 'Éric Zola');
   });
 

@@ -25,9 +25,9 @@ NOT_WALKED = {
 }
 # Bodies that reach more fields than the document's first example.
 BODIES = {
-    "/api/accounts": {"count": 1},
-    "/api/accounts/{account}": {},
-    "/api/auctions/{auction_id}/corrections": {"kind": "amend", "reason": "other"},
+    "POST /api/accounts": {"count": 1},
+    "PATCH /api/accounts/{account}": {},
+    "POST /api/auctions/{auction_id}/corrections": {"kind": "amend", "reason": "other"},
 }
 # A browser makes these objects, so an error names them as a whole.
 OPAQUE = ("passkey", "keys")
@@ -108,7 +108,8 @@ class FieldErrors(Calls):
             example = next(iter(content.get("examples", {}).values()), {}).get("value", {})
             lot = self.open_lot(sale) if "{auction_id}" in path else ""
             target = path.format(auction_id=lot, **ids).removeprefix("/api")
-            for field, body in wrong_values(api, content["schema"], BODIES.get(path, example)):
+            valid = BODIES.get(f"{method} {path}", example)
+            for field, body in wrong_values(api, content["schema"], valid):
                 answer = self.send(method, target, body, operator.headers)
                 if answer.status != 400:
                     continue

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import shutil
@@ -86,7 +87,8 @@ class Backups(DataFolderTest):
         self.bid_often(gavel, 1)
         (self.folder / "backup").mkdir()
         for path in (self.folder / "backup", gavel.data_dir, *gavel.data_dir.rglob("*")):
-            os.chown(path, SERVER_USER, SERVER_USER)
+            with contextlib.suppress(FileNotFoundError):  # the server renames its temporary files
+                os.chown(path, SERVER_USER, SERVER_USER)
         return gavel
 
     def owners(self, name: str) -> set[int]:

@@ -180,7 +180,7 @@ class TaxYears(ReceiptsTest):
         self.order(self.seat, bidder=self.ann.name)
         self.pay(self.anns, 100)
         december, january = self.mailed(2)
-        self.assertIn(f"Dec 29, {year}, Gift, Roof: £500.00", december)
+        self.assertIn(f"Dec 29, {year}, Gift, Roof\n  Paid: £500.00", december)
         self.assertIn("Your gift: £40.00", january)
         self.assertNotIn("500", january.split("Your gift")[0].split("Riverside")[1])
         summary = self.summary()

@@ -8,7 +8,7 @@ import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { nameProblem } from '../../state/identity.js';
 import { language, texts } from '../../texts/texts.js';
-import { CodeScreen } from '../tickets/code_screen.js';
+import { CodeScreen } from './code_screen.js';
 import { wantedId } from './wanted_page.js';
 
 export class SignInWays {

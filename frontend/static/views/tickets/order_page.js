@@ -20,7 +20,7 @@ import {
 } from '../items/item_progress.js';
 import { BuyerFields } from './buyer_fields.js';
 import { GiftAmount, Quantities } from './choices.js';
-import { CodeScreen } from './code_screen.js';
+import { CodeScreen } from '../account/code_screen.js';
 import { Order } from './order.js';
 import { PaymentChoice } from './payment_choice.js';
 

@@ -15,7 +15,7 @@ import {
 import { texts } from '../../texts/texts.js';
 import { HeldOrder } from '../items/held_order.js';
 import { BuyerFields } from './buyer_fields.js';
-import { CodeScreen } from './code_screen.js';
+import { CodeScreen } from '../account/code_screen.js';
 import { readTicket } from './own_ticket.js';
 import { SeatList } from './seat_list.js';
 
