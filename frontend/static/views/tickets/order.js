@@ -8,6 +8,7 @@ import { updateIdentity } from '../../connection/session.js';
 import { salePath, write } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
 import { HELD_UNITS, PURCHASE_LINES, UNAPPROVED_SEATS } from '../../limits.js';
+import { hashOf } from '../../parts/router.js';
 import { saleHashOf } from '../../parts/sale_words.js';
 import { sumOfLines } from '../../state/fees.js';
 import { texts } from '../../texts/texts.js';
@@ -104,7 +105,8 @@ export class Order {
    */
   async place(options, typedName, onRetry) {
     const hasTicketPage = this.isOfTickets && this.#identity.account !== null;
-    const result = saleHashOf(this.#sale, hasTicketPage ? 'ticket' : 'give');
+    const result = hasTicketPage ? saleHashOf(this.#sale, 'ticket')
+      : hashOf(['sales', this.#sale.id, 'give'], { first: this.isOfTickets ? 'tickets' : null });
     const { order, orders = [], url } = await this.#send(options, result, onRetry)
       .catch((/** @type {unknown} */ error) => {
         if (error instanceof RequestError) error.message = this.#refusalOf(error);
