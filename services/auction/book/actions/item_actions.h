@@ -64,9 +64,9 @@ struct PlaceOrder {
     bool is_live = false;                       // the provider is not in test mode
     std::vector<OrderLine> further_lines = {};  // no item occurs in two lines
     bool exceeds_capacity = false;  // only from the desk: the sale's capacity does not apply
+    bool is_quiet = false;          // the buyer gets no mail about it; not with a `return_url`
     std::optional<KeepCard> keep_card = {};  // only with a `return_url`
     std::vector<ItemId> free_items = {};     // the buyer has seen these without a price
-    bool is_quiet = false;  // the buyer gets no mail about it; not with a `return_url`
 
     std::vector<OrderLine> lines() const {
         std::vector<OrderLine> all{{item, quantity, amount}};
