@@ -40,8 +40,9 @@ test('the first forms', async (t) => {
     await olga.press('Create the sale');
     await olga.shows('.sale-name', 'Winter');
     sale = (await get('sales')).sales.at(-1);
-    assert.deepEqual([sale.starts_at, sale.ends_at, sale.place, sale.guest_limit, sale.tickets_approve],
-      [start, start + 5 * 3_600, 'Hall', 1_000, true]);
+    assert.deepEqual(
+      [sale.starts_at, sale.closes_at, sale.ends_at, sale.place, sale.guest_limit, sale.tickets_approve],
+      [start, start + 4 * 3_600, start + 5 * 3_600, 'Hall', 1_000, true]);
   });
 
   await t.test('guests can give before the opening, where they see no tickets again', async () => {

@@ -68,9 +68,9 @@ test('a guest buys tickets during the preview, and joins the list', async (t) =>
   const room = await openGala(t);
   const ann = await room.visit('Ann', 'bidder', '', 2_000);
   await ann.part('.nav [data-section="give"]').click();
-  await ann.shows('.item-cards', 'A new library', 'fills a shelf',
-    'Available once the sale opens', 'A seat at dinner', 'Buy');
-  await ann.press('Buy');
+  await ann.shows('.item-cards', 'A new library', 'fills a shelf', 'Available once the sale opens');
+  await ann.follow('Event');
+  await ann.follow('Buy tickets');
   await ann.fill({ quantity: '2' });
   await ann.press('Buy 2 tickets for €150');
   await ann.shows('.ticket-card', 'Total: €150', '2 seats, payment due');
@@ -108,7 +108,7 @@ test('the papers fit on A4 and Letter', async (t) => {
     ['poster', { limit: '500' }, 'Make a poster', '.poster'],
   ]) {
     await olga.go(staffPage(page));
-    await olga.page.getByRole('button', { name: action }).waitFor();
+    await olga.page.getByRole('button', { name: action, exact: true }).waitFor();
     await olga.fill(fields);
     await olga.press(action);
     await olga.shows(part, 'Hill School · Gala');

@@ -143,10 +143,8 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   await organiser.press(page, 'Continue with the next step');
   await organiser.press(page, 'Create the sale');
   const inTwoDays = new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 16);
-  await desk.unfold();
-  organiser.presses += 1;
   await fill(page, {
-    'Name of the sale': 'Spring evening', Currency: 'GBP', 'First lot ends (optional)': inTwoDays,
+    'Name of the sale': 'Spring evening', Currency: 'GBP', 'The event begins': inTwoDays,
   });
   await organiser.press(page, 'Create the sale');
   await organiser.press(page, 'Add a lot');

@@ -239,7 +239,7 @@ scenario('a sale opens, pauses and moves as a whole, and many lots change at onc
     await field(page, 'Number of slips').fill('1');
     await press(page, 'Make slips');
     await expectText(shown(page.locator('.guest-card')),
-      /^Hill School.*up to £100\.00\. Scan it by \w/s);
+      /^Hill School.*up to £1,000\.00\. Scan it by \w/s);
     await server().advanceClock(EDITED_SECONDS); // the next scenario bids on the edited lots
   });
 
@@ -385,6 +385,7 @@ scenario('the second sale begins with no total, lot 1 and whole limits', async (
   await pressAndConfirm(dashboard, 'Withdraw');
   await expectText(rows(dashboard).last(), /Cancelled/);
   await dashboard.openPage('Edit the sale');
+  await dashboard.unfold();
   await field(page, 'Seconds between').fill('0');
   await press(page, 'Save');
   await press(page, 'Open the sale');

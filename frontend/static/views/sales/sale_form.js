@@ -25,6 +25,8 @@ import { FeeFields } from './fee_fields.js';
 
 /** @typedef {import('../frame/sale_field.js').Sale} Sale */
 
+const CHECKOUT_SECONDS = 3_600; // between the end of the first lot and that of the event
+
 export class SaleForm {
   #model;
   /** @type {string | null} null for a new sale */
@@ -53,6 +55,7 @@ export class SaleForm {
   #fees = new FeeFields();
   // Only of a new sale. The public page's form changes them, and offers to tell the guests.
   #event = new EventFields();
+  #proposedEnd = '';
   #groups;
   #button = element('button', { className: 'button button-primary' });
   #form;
@@ -81,6 +84,7 @@ export class SaleForm {
       row(this.#name, this.#currency), ...this.#event.nodes, this.#groups.root,
       this.#rehearsal.root,
       element('div', { className: 'form-end' }, this.#button, statusLine()));
+    this.#event.nodes[0].addEventListener('input', () => this.#proposeEnd());
     this.#status = new FormStatus(this.#form);
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();
@@ -109,6 +113,7 @@ export class SaleForm {
     this.#status.show('');
     this.#form.hidden = false;
     this.#form.reset();
+    this.#proposedEnd = '';
     for (const field of [this.#name, this.#currency, this.#opens, this.#closes, this.#video]) {
       field.clear();
     }
@@ -139,6 +144,15 @@ export class SaleForm {
     this.#opens.control.disabled = sale !== null && sale.state !== 'PREVIEW';
     this.#rehearsal.root.hidden = sale !== null;
     this.#before = sale === null ? {} : this.#entries;
+    this.#groups.draw();
+  }
+
+  // The end of the first lot follows the event, unless the user has entered another.
+  #proposeEnd() {
+    if (this.#closes.value !== this.#proposedEnd) return;
+    const end = (this.#event.values.ends_at ?? 0) - CHECKOUT_SECONDS;
+    this.#closes.control.value = end > this.#model.clock.now() ? localTimeOf(end) : '';
+    this.#proposedEnd = this.#closes.value;
     this.#groups.draw();
   }
 
