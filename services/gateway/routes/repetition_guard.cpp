@@ -78,7 +78,8 @@ std::string keyed_hash(const std::string& secret, const std::string& text) {
 RepetitionGuard::RepetitionGuard(Host& host, WritePath& writes, const std::string& cluster_secret)
     : host_(host),
       writes_(writes),
-      secret_(cluster_secret.empty() ? host.random_bytes(secret_bytes) : cluster_secret) {}
+      secret_(cluster_secret.empty() ? host.random_bytes(secret_bytes) : cluster_secret),
+      deadline_(host.loop()) {}
 
 // These routes have accepted any value of the header, so none is refused.
 bool RepetitionGuard::has_key(const JSONRequest& request) {
@@ -120,6 +121,7 @@ Task<> RepetitionGuard::serve(std::string key) {
 
 Task<Response> RepetitionGuard::carry_out(Job job) {
     const Repetition& repetition = job.row->repetition;
+    const std::int64_t began_us = host_.loop().now_us();
     last_time_ms_ = std::max(host_.wall_clock_us() / 1'000, last_time_ms_ + 1);
     const json beginning{{"time_ms", last_time_ms_}, {"returns_secret", repetition.returns_secret}};
     Response begun = co_await send_note(job.request, "/requests/begin", job.key, beginning);
@@ -142,10 +144,11 @@ Task<Response> RepetitionGuard::carry_out(Job job) {
     Response response = co_await job.run(job.row->action, attempt);
     if (response.status >= 300) co_return response;
     const json result{{"result", success_of(response, repetition.remembered).packed()}};
-    const Response noted = co_await send_note(job.request, "/requests/end", end_key, result);
-    // The request has taken effect, so the client receives the response even if the note fails. A
-    // secret is withheld, though: the next attempt may set it again, and must not revive one that
-    // is known.
+    Task<Response> note = send_note(job.request, "/requests/end", end_key, result);
+    const Response noted = co_await deadline_.limit(std::move(note), began_us);
+    // The request has taken effect, so the client receives the response even if the note fails or
+    // is late. A secret is withheld, though: the next attempt may set it again, and must not revive
+    // one that is known.
     if (noted.status < 500 || !repetition.returns_secret) co_return response;
     co_return JSONResponse::error(504, "repeat the request with its key to receive its result");
 }

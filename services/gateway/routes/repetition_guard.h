@@ -10,6 +10,7 @@
 #include "common/http/json_request.h"
 #include "common/runtime/task.h"
 #include "services/gateway/backend/write_path.h"
+#include "services/gateway/routes/deadline.h"
 #include "services/gateway/routes/route.h"
 
 namespace gavel::gateway {
@@ -61,6 +62,7 @@ class RepetitionGuard {
     Host& host_;
     WritePath& writes_;
     const std::string secret_;
+    Deadline deadline_;
     std::int64_t last_time_ms_ = 0;  // no two requests get the same time, since it can become an id
     // The requests with the same key run one after another; the first of each queue is running.
     std::map<std::string, std::deque<Job>> queues_;
