@@ -43,7 +43,8 @@ async function measure() {
   const operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');
   const [{ link }] = await operator.makeCards(1, null, 'operator');
   const dashboard = await DashboardPage.open(browser, gavel.dashboardUrl + new URL(link).hash);
-  const { page, importForm: form } = dashboard;
+  const { page } = dashboard;
+  const form = page.locator('.import-form:visible');
   page.setDefaultTimeout(300_000);
   await dashboard.join('Otto');
   page.on('response', (response) => {
