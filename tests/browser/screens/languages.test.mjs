@@ -22,7 +22,7 @@ const { browser } = scenarios({ launch: () => ({ dispose() {} }) });
 
 // ---- Words -----------------------------------------------------------------------
 
-const ICU_SYNTAX = /(\{\w+\}|\{\w+, \w+,|(?:=\d|one|other) \{)/g;
+const ICU_SYNTAX = /(\{\w+\}|\{\w+, \w+,|(?:=\d|\bone|\bother) \{)/g;
 // Names of products, currencies and settings, addresses, and the placeholders of a payment link.
 const NOT_TRANSLATED = /\b(Gavel|Visa|USD|EUR|zzz|UTC|[A-Z]+_[A-Z_]+|http:\S+)\b|\{\w+\}/g;
 const wordsIn = (text) => text.toLowerCase().match(/\p{L}{2,}/gu) ?? [];
@@ -188,7 +188,7 @@ function merged(guests, staff) {
 test('a language that is added as files has no untranslated or cut text', async (t) => {
   const house = await openInPseudoLanguage(t);
   const viewer = new Viewer(house, async ({ page }) => {
-    await expectCount(page.getByRole('button', { name: 'Κυπριακά', pressed: true }), 1);
+    await expectCount(page.locator('#languages option:checked', { hasText: 'Κυπριακά' }), 1);
     await eventually(async () => assert.match(
       await page.locator('meta[name="description"]').getAttribute('content'), /^See the lots/));
   });
