@@ -1,6 +1,7 @@
 // Reads the headings of a guest list: tables, and groups such as "Waiting list".
 
 import { texts } from '../../texts/staff_texts.js';
+import { addTo } from '../sheets/picture_files.js';
 import { declines } from './attendance.js';
 import { mayBeHeading } from './other_lines.js';
 
@@ -53,7 +54,7 @@ export function readSections(sheet, all, odd) {
       [heading, table] = [text, ''];
     } else if (!line.skipped) {
       line.table = table;
-      if (heading) groups.set(heading, groups.get(heading) ?? []).get(heading)?.push(line);
+      if (heading) addTo(groups, heading, line);
     }
   }
   const choices = [...groups].map(([text, { length }], i) => (

@@ -161,7 +161,6 @@ export class RuleOptions {
 
   refuseSeller(problem) {
     this.#shared.seller.showProblem(problem);
-    this.#details.open = true;
   }
 
   get isLive() { return this.#isOfSale && this.#live.control.checked; }

@@ -32,7 +32,7 @@ export function askForSeat(sale, seat, title, { needsName = false } = {}) {
       ? { name: ifChanged(name, seat.name), answer: ifChanged(answer, seat.answer) } : null),
     send: async (change, onRetry) => {
       if (change.name !== undefined || change.answer !== undefined) {
-        await changeSeat(sale, { id: seat.id, ...change }, onRetry);
+        await changeSeat(sale.id, { id: seat.id, ...change }, onRetry);
       }
       return change.name ?? seat.name ?? '';
     },
@@ -40,12 +40,12 @@ export function askForSeat(sale, seat, title, { needsName = false } = {}) {
 }
 
 /**
- * @param {Api.Sale} sale
+ * @param {string} saleId
  * @param {{id: string, name?: string, answer?: string}} change
- * @param {OnRetry} onRetry
+ * @param {OnRetry} [onRetry]
  */
-export function changeSeat({ id }, change, onRetry) {
-  return write('PATCH', `${salePath(id)}/seats`, { seats: [change] }, onRetry);
+export function changeSeat(saleId, change, onRetry) {
+  return write('PATCH', `${salePath(saleId)}/seats`, { seats: [change] }, onRetry);
 }
 
 /**

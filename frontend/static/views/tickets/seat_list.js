@@ -56,7 +56,7 @@ export class SeatList {
       const { form } = /** @type {HTMLButtonElement} */ (event.currentTarget);
       const answer = String(form && new FormData(form).get('answer')).trim();
       this.#status.follow(async (onRetry) => {
-        await changeSeat(sale, { id, answer }, onRetry);
+        await changeSeat(sale.id, { id, answer }, onRetry);
         await this.#onSaved();
       }, () => '');
     };

@@ -2,9 +2,9 @@
 // The account keeps its name, and a seat gets the name that he has typed. A held order has no seats
 // until it is paid, so the browser keeps that name for the ticket's page.
 
-import { salePath, write } from '../../connection/writes.js';
 import { searchable } from '../../format/search.js';
 import { loadJson, saveText } from '../../state/storage.js';
+import { changeSeat } from './seat_dialog.js';
 
 const KEY = 'gavel.seatName';
 
@@ -32,6 +32,6 @@ export async function enterTypedName(saleId, seats) {
   const seat = kept?.saleId === saleId && seats.find((one) => kept.orders.includes(one.order_id));
   if (!seat) return;
   saveText(KEY, 'null'); // a name that the server refuses must not keep her from her ticket
-  await write('PATCH', `${salePath(saleId)}/seats`, { seats: [{ id: seat.id, name: kept.name }] });
+  await changeSeat(saleId, { id: seat.id, name: kept.name });
   seat.name = kept.name;
 }
