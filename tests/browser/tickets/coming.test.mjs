@@ -1,5 +1,5 @@
-// Who is coming: invited guests and ticket holders, their mails, and the end of the event. The
-// cases share one sale, and run in order.
+// Tests how the pages count invited guests and ticket holders, which mails these guests receive, and
+// when tickets stop being offered. The cases share one sale, and run in order.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,4 +1,4 @@
-// The fields of a guest who has no seat: whether she is coming, and with how many people.
+// The form fields for the attendance and the party size of a guest without a seat.
 
 import { countsParties, marksComing } from '../../connection/guests.js';
 import { formatWhole } from '../../format/locale.js';

@@ -1,5 +1,6 @@
-// Finds the columns that say who is coming. Unless their answers are a plain yes or no, the user
-// says which of them mean yes. Words for a refusal only find such columns, and remarks elsewhere.
+// Finds the attendance columns of a guest list. If a column has answers other than a plain yes or
+// no, the user ticks those that mean yes. The patterns for refusals serve only to detect such
+// columns, and to detect a refusal in a remark.
 
 import { anyOrNone } from '../../format/sheets/columns.js';
 import { shortened } from '../../format/text.js';
@@ -94,8 +95,8 @@ function isInverted(column) {
 }
 
 /**
- * Whether the header or the cells show that the column says who is coming. Dates and numbers under
- * "Response" are no answers.
+ * True if the header or the cells identify an attendance column. A column named "Response" is not
+ * one if it contains dates or numbers.
  * @param {Column} column
  */
 function isAttendance(column) {
@@ -130,7 +131,7 @@ export function findAttendance(guessed) {
 }
 
 /**
- * Asks whether a column of yes and no says who is coming.
+ * Asks the user whether a column of yes and no records attendance.
  * @param {Column[]} unused
  */
 export function attendanceDoubts(unused) {

@@ -10,7 +10,7 @@
 namespace gavel::auction {
 namespace {
 
-// The texts of a buyer who is deleted have been erased with her record.
+// Skips the seats of deleted buyers, because the erasure of a buyer's record removes their texts.
 std::vector<People::Change> erasures_in(const Sale& sale, const AuctionBook& book,
                                         AccountNumber deleted) {
     const AccountTable& accounts = book.accounts();

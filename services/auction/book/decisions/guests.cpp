@@ -29,8 +29,8 @@ void mark_seats_of_arriving(Sale& sale, const Seating& seating,
     }
 }
 
-// A later erasure of a deleted companion must not remove the name of the person who has replaced
-// her.
+// Unlinks a deleted companion's account from a seat that gets a new name. Otherwise a later erasure
+// of that account would remove the new name.
 void forget_deleted_companions(Ledger& ledger, const AccountTable& accounts,
                                const ChangeSeats& made) {
     for (const auto& [id, change] : made.changes) {
