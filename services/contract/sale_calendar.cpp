@@ -5,17 +5,15 @@
 #include "common/formats/calendar.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"
+#include "services/contract/public_url.h"
 
 namespace gavel {
 namespace {
 
 // Nobody replies to a published entry, so this address only identifies the house.
 std::string organizer_email(const std::string& public_url) {
-    const std::size_t scheme_end = public_url.find("://");
-    const std::string rest =
-        scheme_end == std::string::npos ? "" : public_url.substr(scheme_end + 3);
-    const std::string host = rest.substr(0, rest.find_first_of("[:/"));
-    return "noreply@" + (host.empty() ? "gavel.invalid" : host);
+    const std::string host(host_of_public_url(public_url));
+    return "noreply@" + (host.empty() || host.starts_with('[') ? "gavel.invalid" : host);
 }
 
 }  // namespace

@@ -39,6 +39,12 @@ MailAttempt attempt_of(const ServiceResult& result, const nlohmann::json& answer
             answer.value("retry_after_us", std::int64_t{0})};
 }
 
+nlohmann::json json_of(const PendingMail::Item& item) {
+    return {{"auction_id", item.subject.id},
+            {"amount_units", item.amount.units},
+            {"reason", item.subject.detail}};
+}
+
 }  // namespace
 
 MailCourier::~MailCourier() {
@@ -106,10 +112,10 @@ Task<> MailCourier::send(PendingMail mail) {
                         {"kind", mail.kind},
                         {"served", mail.served},
                         {"notices", nlohmann::json::array()}};
-    for (const auto& item : mail.items) {
-        body["notices"].push_back({{"auction_id", item.subject.id},
-                                   {"amount_units", item.amount.units},
-                                   {"reason", item.subject.detail}});
+    for (const auto& item : mail.items) body["notices"].push_back(json_of(item));
+    for (const auto& item : mail.enclosed) {
+        body["enclosed"].push_back(
+            {{"kind", item.kind}, {"notices", nlohmann::json::array({json_of(item)})}});
     }
     ServiceRequest request = by_house("POST", parts_.path, json_text(body));
     request.timeout_ms = limits::mail_call_timeout_ms;
@@ -140,6 +146,10 @@ void MailCourier::note(const PendingMail& mail, const ServiceResult& result) {
         paused_until_us_ = parts_.host.loop().now_us() + answer.value("pause_us", courier_pause_us);
     }
     attempted_.push_back({mail, attempt, parts_.host.wall_clock_us()});
+    // An accounts service of an earlier release leaves them out, so they get mails of their own.
+    if (result.response.status == 200 && !answer.value("encloses", false)) {
+        attempted_.back().mail.enclosed.clear();
+    }
     if (--open_calls_ == 0) return tasks_.add(record_attempts());
     if (attempted_.size() > 1) return;
     record_timer_ = parts_.host.loop().call_after_ms(limits::mail_record_delay_ms,

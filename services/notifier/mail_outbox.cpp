@@ -1,6 +1,7 @@
 #include "services/notifier/mail_outbox.h"
 
 #include <algorithm>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -14,6 +15,25 @@ namespace gavel::notifier {
 namespace {
 
 constexpr std::int64_t postponement_us = 5'000'000;
+
+// The order of the parts in the mail about a payment or purchase. Nothing for other kinds.
+std::optional<int> place_in_payment(Notice::Kind kind) {
+    using Kind = Notice::Kind;
+    if (kind == Kind::order_paid || kind == Kind::purchase_placed ||
+        kind == Kind::charge_succeeded) {
+        return 0;
+    }
+    if (kind == Kind::invoice_issued) return 1;
+    return kind == Kind::gift_receipt ? std::optional(2) : std::nullopt;
+}
+
+std::string mail_id_of(Hasher& message_ids) {
+    return base64url(bytes_of(message_ids.digest()).substr(0, limits::salt_bytes));
+}
+
+PendingMail::Item item_of(const NoticeRow& row) {
+    return {row.id, stored_subject(row.notice), row.notice.amount, row.notice.kind};
+}
 
 }  // namespace
 
@@ -40,6 +60,7 @@ std::optional<std::uint64_t> MailOutbox::since_index() {
 
 // A `lost` notice is sent only if the bidder lost for another reason than being outbid: the lot was
 // cancelled, stayed below its reserve, or was a live lot that was passed or never called.
+// A gift receipt waits as long as a win, because the desk issues the invoice after the payment.
 void MailOutbox::enqueue(std::int64_t first_new_notice) {
     using Kind = Notice::Kind;
     constexpr NoticeKinds pushed =
@@ -53,7 +74,8 @@ void MailOutbox::enqueue(std::int64_t first_new_notice) {
         bit_of(Kind::guest_announcement) | bit_of(Kind::ticket);
     file_.run(
         "INSERT INTO deliveries(webhook_id, notice_id, recipient, due_us)"
-        " SELECT webhooks.id, notices.id, notices.recipient, time_us + iif(kind = 0, ?3, ?4)"
+        " SELECT webhooks.id, notices.id, notices.recipient, time_us + iif(kind IN (0, ?10), ?3, "
+        "?4)"
         " FROM webhooks JOIN notices ON notices.id >= ?2 AND notices.recipient LIKE '#%'"
         " AND ((?5 >> kind) & 1 OR kind = ?6 AND (reason = ?7 OR instr(reason, ?8)"
         " OR instr(reason, ?9)))"
@@ -64,7 +86,7 @@ void MailOutbox::enqueue(std::int64_t first_new_notice) {
         transport_, first_new_notice, limits::win_delay_us, limits::message_delay_us,
         transport_ == push_transport ? pushed : mailed, static_cast<int>(Kind::lost),
         to_string(Notice::Reason::cancelled), stored_suffix(Notice::Loss::below_reserve),
-        stored_suffix(Notice::Loss::no_hammer));
+        stored_suffix(Notice::Loss::no_hammer), static_cast<int>(Kind::gift_receipt));
 }
 
 MailOutbox::Due MailOutbox::due(std::int64_t now_us, const std::set<std::string>& busy,
@@ -86,12 +108,13 @@ MailOutbox::Due MailOutbox::due(std::int64_t now_us, const std::set<std::string>
         if (!taken.insert(recipient).second) continue;
         due.mails.push_back(
             collect(recipient, static_cast<Notice::Kind>(rows.column_int(1)), rows.column_int(3)));
+        add_rest_of_payment(due.mails.back(), rows.column_int(3));
     }
     return due;
 }
 
 // Collects the recipient's pending notices of this kind into one mail, including those that are not
-// due yet. There are two exceptions. Each document is sent in a mail of its own. And a push message
+// due yet. There are two exceptions. Documents of one kind never share a mail. And a push message
 // that was already attempted keeps its set of notices, because some browsers have received it. For
 // a push message, the column `answer` lists these browsers, so the reasons for its failures are
 // only logged.
@@ -122,11 +145,40 @@ PendingMail MailOutbox::collect(const std::string& recipient, Notice::Kind kind,
             if (transport_ == push_transport) mail.served = rows.column_bytes(1);
             mail.since_us = row.notice.time_us;
         }
-        mail.items.push_back({row.id, stored_subject(row.notice), row.notice.amount});
+        mail.items.push_back(item_of(row));
         ids.add(row.message_id());
     }
-    mail.id = base64url(bytes_of(ids.digest()).substr(0, limits::salt_bytes));
+    mail.id = mail_id_of(ids);
     return mail;
+}
+
+// Adds the other notices of the mail's payment or purchase: those of the same sale that have waited
+// with it. If two of them have the same place, it is unclear which belong together, and none is
+// added.
+void MailOutbox::add_rest_of_payment(PendingMail& mail, std::int64_t tried_us) {
+    if (!place_in_payment(mail.kind)) return;
+    Statement rows = file_.statement(
+        std::string("SELECT ") + notice_columns +
+            " FROM deliveries INDEXED BY deliveries_by_recipient"
+            " JOIN notices ON notices.id = notice_id"
+            " WHERE webhook_id = ?1 AND deliveries.recipient = ?2 AND deliveries.recipient <> ''"
+            " AND state = 0 AND auction_id = ?3 AND ifnull(tried_us, 0) = ?4"
+            " ORDER BY notice_id",
+        transport_, mail.recipient, mail.items.front().subject.id, tried_us);
+    std::map<int, PendingMail::Item> parts;
+    Hasher ids;
+    while (rows.step()) {
+        const NoticeRow row(rows, 0);
+        const auto place = place_in_payment(row.notice.kind);
+        if (!place) continue;
+        if (!parts.emplace(*place, item_of(row)).second) return;
+        ids.add(row.message_id());
+    }
+    if (parts.size() < 2) return;
+    mail.id = mail_id_of(ids);
+    mail.items = {parts.extract(parts.begin()).mapped()};
+    mail.kind = mail.items.front().kind;
+    for (const auto& other : parts) mail.enclosed.push_back(other.second);
 }
 
 void MailOutbox::record(const std::vector<AttemptedMail>& attempted) {
@@ -152,7 +204,9 @@ void MailOutbox::update(const PendingMail& mail, const MailAttempt& attempt, std
                        !mutated("mails_get_one_attempt");
     const bool is_done = attempt.result == Result::sent || attempt.result == Result::skipped;
     if (!waits) webhooks_.mark_changed(transport_);
-    for (const auto& item : mail.items) {
+    std::vector<PendingMail::Item> items = mail.items;
+    items.insert(items.end(), mail.enclosed.begin(), mail.enclosed.end());
+    for (const auto& item : items) {
         if (is_done) {
             file_.run("DELETE FROM deliveries WHERE webhook_id = ?1 AND notice_id = ?2", transport_,
                       item.notice_id);

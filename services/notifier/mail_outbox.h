@@ -15,20 +15,22 @@
 
 namespace gavel::notifier {
 
-// Notices of one kind for one account, which share a mail.
+// Notices for one account, which share a mail.
 struct PendingMail {
     struct Item {
         std::int64_t notice_id = 0;
         StoredSubject subject;
         Money amount;
+        Notice::Kind kind = Notice::Kind::won;
     };
     std::string id;  // the same for the same notices, on every machine
     std::string recipient;
     Notice::Kind kind = Notice::Kind::won;
-    int attempts = 0;           // before this one
-    std::int64_t since_us = 0;  // Unix time of the oldest notice
-    std::vector<Item> items;
-    std::string served;  // MailAttempt::served of the last attempt
+    int attempts = 0;            // before this one
+    std::int64_t since_us = 0;   // Unix time of the oldest notice
+    std::vector<Item> items;     // of `kind`
+    std::string served;          // MailAttempt::served of the last attempt
+    std::vector<Item> enclosed;  // the invoice and the gift receipt of the same payment
 };
 
 // What became of an attempt; see DeliveryHandler of the accounts service.
@@ -94,6 +96,7 @@ class MailOutbox {
 
   private:
     PendingMail collect(const std::string& recipient, Notice::Kind kind, std::int64_t tried_us);
+    void add_rest_of_payment(PendingMail& mail, std::int64_t tried_us);
     void update(const PendingMail& mail, const MailAttempt& attempt, std::int64_t now_us);
 
     ViewFile& file_;

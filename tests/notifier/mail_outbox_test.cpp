@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include <deque>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -44,13 +45,30 @@ struct Outbox {
     std::vector<PendingMail> due(std::int64_t at_us = later_us) {
         return mails.due(at_us, {}, 1'000).mails;
     }
+    // Queues these notices for #1 about a sale, in one entry of the log.
+    void queue(std::uint64_t index, std::uint64_t sale_id, const std::vector<Notice::Kind>& kinds) {
+        std::deque<Notice> notices;
+        for (const Notice::Kind kind : kinds) {
+            Notice& notice = notices.emplace_back();
+            notice.kind = kind;
+            notice.index = index;
+            notice.n = static_cast<std::uint32_t>(notices.size());
+            notice.recipient = "#1";
+            notice.sale_id = sale_id;
+        }
+        mails.stage(std::move(notices));
+        store.append(testing::page("L", index, {}));
+    }
     // Sends all that are due. Returns recipient, kind and number of lots of each.
     std::string deliver() {
         std::string sent;
         for (auto next = due(); !next.empty(); next = due()) {
             const PendingMail& mail = next.front();
             sent += mail.recipient + ' ' + to_string(mail.kind) + ' ' +
-                    std::to_string(mail.items.size()) + ", ";
+                    std::to_string(mail.items.size());
+            for (const auto& item : mail.enclosed)
+                sent += std::string(" + ") + to_string(item.kind);
+            sent += ", ";
             mails.record({{mail, {Result::sent}, later_us}});
         }
         return sent;
@@ -178,6 +196,26 @@ TEST_CASE("a reminder becomes a mail with the page that has its entry") {
         outbox.store.append(testing::page("L", index, {}));
         CHECK(outbox.deliver() == (index == 3 ? "#1 unpaid 1, " : ""));
     }
+}
+
+TEST_CASE("a payment shares a mail with its invoice and gift receipt, but only in its sale") {
+    using Kind = Notice::Kind;
+    Outbox outbox;
+    outbox.queue(2, 7, {Kind::gift_receipt, Kind::charge_succeeded});
+    outbox.queue(3, 8, {Kind::gift_receipt});
+    outbox.queue(4, 7, {Kind::invoice_issued});
+    CHECK(outbox.deliver() ==
+          "#1 charge_succeeded 1 + invoice_issued + gift_receipt, #1 gift_receipt 1, ");
+    CHECK(outbox.mails.counts().waiting == 0);
+}
+
+TEST_CASE("two purchases and two documents of one kind have mails of their own") {
+    using Kind = Notice::Kind;
+    Outbox outbox;
+    outbox.queue(2, 7, {Kind::order_paid, Kind::charge_succeeded});
+    CHECK(outbox.deliver() == "#1 order_paid 1, #1 charge_succeeded 1, ");
+    outbox.queue(3, 7, {Kind::invoice_issued, Kind::invoice_issued, Kind::gift_receipt});
+    CHECK(outbox.deliver() == "#1 invoice_issued 1, #1 invoice_issued 1 + gift_receipt, ");
 }
 
 TEST_CASE("a postponed mail delays no other, and uses up no attempts") {
@@ -319,6 +357,19 @@ TEST_CASE("a sent mail is recorded although the next one hangs, and before a shu
     c.courier.reset();
     c.scheduler.advance_ms(1'000);
     CHECK(c.outbox.mails.counts().waiting == 1);
+}
+
+TEST_CASE("a gift receipt follows in its own mail if the accounts service has not enclosed it") {
+    for (const bool encloses : {true, false}) {
+        Courier c;
+        c.outbox.queue(2, 7, {Notice::Kind::charge_succeeded, Notice::Kind::gift_receipt});
+        c.courier->wake();
+        c.scheduler.run_ready();
+        c.accounts.answer(
+            200, encloses ? R"({"result":"sent","encloses":true})" : R"({"result":"sent"})");
+        c.scheduler.advance_ms(2'000);
+        CHECK(c.accounts.waiting() == (encloses ? 0 : 1));
+    }
 }
 
 TEST_CASE("a newer notice does not join a mail that a slow server may still accept") {

@@ -113,13 +113,23 @@ Draft::Draft(Directory& directory, const json& request, bool is_push)
                 amounts_[notice.auction_id] = {stored.at("amount_units")};
             }
         }
+        for (json part : request.value("enclosed", json::array())) {
+            part["account"] = addressed_;
+            enclosed_.emplace_back(directory, part, is_push);
+        }
     } catch (const json::exception&) {
         throw bad_request("a mail needs id, account, kind and notices");
     }
 }
 
-Task<> Draft::collect(const Holder& holder) {
-    holder_ = holder;
+Task<> Draft::collect(Holder holder) {
+    holder_ = std::move(holder);
+    co_await read_own_content();
+    for (Draft& part : enclosed_) co_await part.collect(holder_);
+    enclosed_.remove_if([](const Draft& part) { return part.is_empty(); });
+}
+
+Task<> Draft::read_own_content() {
     if (Notice::is_about_event(kind_)) return read_event();
     if (Notice::is_about_card(kind_)) return read_card_payment();
     if (kind_ == Notice::Kind::unpaid) return read_debts();
@@ -136,19 +146,34 @@ std::vector<MailedLot> Draft::lots() const {
     return all;
 }
 
+// If the draft's own notice is outdated, the first enclosed one takes its place.
 Mail Draft::mail(const Letterhead& head, const std::string& link_secret,
                  std::int64_t unix_us) const {
+    const Draft& first = has_own_content() ? *this : enclosed_.front();
+    Enclosure enclosure;
+    for (const Draft& part : enclosed_) {
+        if (&part != &first) enclosure.add(head, part.kind_, part.papers_.front());
+    }
+    return first.own_mail(head, link_secret, unix_us, enclosure);
+}
+
+Mail Draft::own_mail(const Letterhead& head, const std::string& link_secret, std::int64_t unix_us,
+                     const Enclosure& enclosure) const {
     const std::string key = can_be_turned_off(kind_) ? holder_.text("key") : "";
     if (!event_.is_null()) {
         return event_mail(head, {kind_, sum_, event_, papers_.front(), holder_.account,
-                                 holder_.text("name"), link_secret, key, unix_us});
+                                 holder_.text("name"), link_secret, key, unix_us, enclosure.text});
     }
-    if (Notice::is_about_card(kind_)) return card_mail(head, kind_, papers_.front(), link_secret);
+    if (Notice::is_about_card(kind_)) {
+        return card_mail(head, kind_, papers_.front(), link_secret, enclosure);
+    }
+    if (kind_ == Notice::Kind::invoice_issued) {
+        return invoices_mail(head, papers_, link_secret, key, enclosure);
+    }
     if (const auto all = lots(); !all.empty()) return lots_mail(head, kind_, all, link_secret, key);
-    const auto papers_mail = kind_ == Notice::Kind::gift_receipt  ? &gift_receipts_mail
-                             : kind_ == Notice::Kind::invitation  ? &invitation_mail
-                             : kind_ == Notice::Kind::parcel_sent ? &parcel_mail
-                                                                  : &invoices_mail;
+    const auto papers_mail = kind_ == Notice::Kind::gift_receipt ? &gift_receipts_mail
+                             : kind_ == Notice::Kind::invitation ? &invitation_mail
+                                                                 : &parcel_mail;
     return papers_mail(head, papers_, link_secret, key);
 }
 

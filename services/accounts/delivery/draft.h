@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <list>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <set>
@@ -23,7 +24,8 @@ std::string address_for(Notice::Kind kind, const Holder& holder);
 // directory.
 class Draft {
   public:
-    // `request` is {id, account, kind, notices}. Throws HTTPError 400.
+    // `request` is {id, account, kind, notices}. It may have `enclosed`, a list of {kind, notices}
+    // about the same payment. Throws HTTPError 400.
     Draft(Directory& directory, const nlohmann::json& request, bool is_push);
 
     const std::string& id() const { return id_; }
@@ -33,17 +35,22 @@ class Draft {
 
     // Reads the content for the holder of the addressed account. Fails like a task of Directory.
     // The functions below need its result.
-    Task<> collect(const Holder& holder);
+    Task<> collect(Holder holder);
 
     const Holder& holder() const { return holder_; }
     // True if all notices are outdated.
-    bool is_empty() const { return lots_.empty() && papers_.empty() && debts_.empty(); }
+    bool is_empty() const { return !has_own_content() && enclosed_.empty(); }
     // Begins with the open bills.
     std::vector<MailedLot> lots() const;
     // Without recipient and id. REQUIRES: !is_empty()
     Mail mail(const Letterhead& head, const std::string& link_secret, std::int64_t unix_us) const;
 
   private:
+    bool has_own_content() const { return !lots_.empty() || !papers_.empty() || !debts_.empty(); }
+    Task<> read_own_content();
+    Mail own_mail(const Letterhead& head, const std::string& link_secret, std::int64_t unix_us,
+                  const Enclosure& enclosure) const;
+
     Task<> read_lots();
     // Adds the lot, unless the notice is outdated.
     void add_lot(std::uint64_t auction_id, const nlohmann::json& auction);
@@ -72,6 +79,7 @@ class Draft {
     std::set<std::uint64_t> sales_;           // that have the documents or open bills
     std::set<std::uint64_t> numbers_;         // of these documents; see Notice::number
     Money sum_ = {};                          // of a payment or refund
+    std::list<Draft> enclosed_;               // after collect(), only those with content
 
     // From collect().
     Holder holder_;

@@ -52,9 +52,10 @@ std::string document_head(const Letterhead& head, const nlohmann::json& invoice,
     text += fact_line(head, "fact.supplied", from == until ? from : from + " – " + until) + '\n';
     const std::string house = party_text(head, document.at("house"));
     if (!house.empty()) text += head.say("document.from") + '\n' + house + '\n';
+    const std::string paddle = text_member(document, "paddle");
     return text + head.say("document.to") + '\n' + party_text(head, document) +
-           fact_line(head, "fact.paddle", text_member(document, "paddle")) +
-           fact_line(head, "fact.customer", text_member(invoice, "bidder"));
+           (paddle.empty() ? fact_line(head, "fact.customer", text_member(invoice, "bidder"))
+                           : fact_line(head, "fact.paddle", paddle));
 }
 
 MailText invoice_text(const Letterhead& head, const nlohmann::json& invoice) {
@@ -137,16 +138,24 @@ std::string thanks_text(const Letterhead& head, const nlohmann::json& paper, boo
 
 }  // namespace
 
+void Enclosure::add(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper) {
+    const bool is_invoice = kind == Notice::Kind::invoice_issued;
+    has_invoice |= is_invoice;
+    text += "\n" + (is_invoice ? invoice_text(head, paper) : gift_receipt_text(head, paper));
+}
+
 MailButton invoices_button(const Letterhead& head, const std::string& link_secret) {
     return {head.say("link.invoices"), head.say("button.invoices"), "in/purchases/" + link_secret};
 }
 
 Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& invoices,
-                   const std::string& link_secret, const std::string& unsubscribe_key) {
+                   const std::string& link_secret, const std::string& unsubscribe_key,
+                   const Enclosure& enclosure) {
     MailText text = thanks_text(head, invoices.front(), false);
     for (const auto& invoice : invoices) {
         text += (&invoice == &invoices.front() ? "" : "\n") + invoice_text(head, invoice);
     }
+    text += enclosure.text;
     const std::string title = document_title(head, invoices.back().at("documents").back());
     // No payment instructions are passed, because an invoice with an open balance already includes
     // them.
@@ -156,7 +165,7 @@ Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& in
 }
 
 Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper,
-               const std::string& link_secret) {
+               const std::string& link_secret, const Enclosure& enclosure) {
     const nlohmann::json& invoice = paper.at("invoice");
     const nlohmann::json card = invoice.value("saved_card", nlohmann::json::object());
     std::string reason;
@@ -189,9 +198,10 @@ Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& 
             }
         }
         text = thanks_text(head, invoice, is_gift) + text;
-    } else {
+    } else if (!enclosure.has_invoice) {
         text += bill_text(head, invoice, invoice);
     }
+    text += enclosure.text;
     std::string subject = say(has_failed ? "card.failedSubject"
                               : is_order ? "card.orderPaidSubject"
                                          : "card.chargedSubject");

@@ -3,6 +3,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <utility>
+#include <vector>
 
 #include "common/formats/calendar.h"
 #include "common/formats/qr_code.h"
@@ -31,7 +32,8 @@ class EventMailWriter {
             say(is_gift ? "thanks.giver" : "thanks.buyer") + "\n\n" + lines() + how_to_pay();
         if (seats_ > 0) return ticket(text);
         return head_.payment_mail(say(is_paid_by_card() ? "card.orderPaidSubject" : "gift.subject"),
-                                  text, "", invoices_button(head_, letter_.link_secret), "");
+                                  text + letter_.documents, "",
+                                  invoices_button(head_, letter_.link_secret), "");
     }
 
     Mail present_seats() const {
@@ -79,7 +81,13 @@ class EventMailWriter {
 
     std::string lines() const {
         std::string text = is_paid_by_card() ? say("card.orderPaid") + "\n\n" : "";
-        for (const auto& line : letter_.facts.at("lines")) text += normalize_name(line) + '\n';
+        std::vector<std::string> lines = letter_.facts.at("lines");
+        if (letter_.facts.at("is_gift") == false) {
+            for (const std::size_t gift : letter_.facts.value("gift_lines", nlohmann::json())) {
+                lines.at(gift) = line_text(head_, {{"kind", "gift"}, {"text", lines.at(gift)}});
+            }
+        }
+        for (const std::string& line : lines) text += normalize_name(line) + '\n';
         if (is_paid_by_card()) return text;
         const Money total{letter_.facts.at("total_units")};
         if (total.units == 0) return text + say("ticket.free") + '\n';
@@ -110,13 +118,14 @@ class EventMailWriter {
         }
         MailButton button = ticket_button();
         button.about = text + '\n' + say("ticket.atDoor") + ' ' + button.about;
-        const std::string seller =
+        MailText last_words =
             say("ticket.seller") + (head_.address.empty() ? "" : '\n' + head_.address);
+        if (!letter_.documents.parts().empty()) last_words += "\n" + letter_.documents;
         const std::string door = head_.public_url + "/#/operators/" + sale_path_ +
                                  "/door?party=" + std::to_string(letter_.account);
         const auto code =
             std::make_shared<const MailFile>(MailFile{"image/png", qr_code_png(door), "code"});
-        return with_calendar(head_.button_mail(say("ticket.subject"), button, seller, code));
+        return with_calendar(head_.button_mail(say("ticket.subject"), button, last_words, code));
     }
 
     Mail with_calendar(Mail mail) const {

@@ -23,6 +23,7 @@ struct EventLetter {
     std::string link_secret;
     std::string unsubscribe_key;  // "": she cannot turn this mail off
     std::int64_t unix_us;
+    MailText documents = {};  // of a purchase: its invoice and gift receipt
 };
 
 // REQUIRES: Notice::is_about_event(letter.kind)

@@ -1,18 +1,17 @@
 #include "services/accounts/mails/letterhead.h"
 
-#include <algorithm>
 #include <cassert>
 #include <nlohmann/json.hpp>
 #include <sstream>
 #include <utility>
 
 #include "common/http/network_address.h"
-#include "common/http/url.h"
 #include "common/texts/html.h"
 #include "services/accounts/mails/mail_html.h"
 #include "services/contract/input.h"
 #include "services/contract/mail_texts.h"
 #include "services/contract/names.h"
+#include "services/contract/public_url.h"
 
 namespace gavel::accounts {
 namespace {
@@ -111,12 +110,13 @@ Mail Letterhead::signed_mail(std::string subject, const MailText& text) const {
 }
 
 Mail Letterhead::button_mail(std::string subject, const MailButton& button,
-                             const std::string& last_words,
+                             const MailText& last_words,
                              const std::shared_ptr<const MailFile>& qr_code) const {
     const std::string url = public_url + "/#/" + button.place;
-    return mail_of(
-        *this, {std::move(subject), button.about, button.label, url, last_words, "", qr_code},
-        button.about.plain() + "\n\n" + url + (last_words.empty() ? "" : "\n\n" + last_words));
+    const std::string below = last_words.plain();
+    return mail_of(*this,
+                   {std::move(subject), button.about, button.label, url, last_words, "", qr_code},
+                   button.about.plain() + "\n\n" + url + (below.empty() ? "" : "\n\n" + below));
 }
 
 Mail Letterhead::linked_mail(std::string subject, const MailText& text, const MailButton& button,
@@ -130,9 +130,7 @@ Mail Letterhead::linked_mail(std::string subject, const MailText& text, const Ma
 // Returns false for a loopback address. Only a trial uses such an address, and its recipients open
 // their mails on this machine, where the links work.
 bool Letterhead::is_out_of_reach() const {
-    std::string_view host = public_url;
-    host.remove_prefix(std::min(host.find("//") + 2, host.size()));
-    host = split_host_port(host.substr(0, host.find('/'))).host;
+    const std::string_view host = host_of_public_url(public_url);
     if (host.starts_with("127.") || host == "::1") return false;
     return host.ends_with(".local") || (address_in(host) && !is_public(host));
 }

@@ -36,8 +36,7 @@ struct Letterhead {
 
     Mail signed_mail(std::string subject, const MailText& text) const;
     // The HTML shows `qr_code` above the button.
-    Mail button_mail(std::string subject, const MailButton& button,
-                     const std::string& last_words = "",
+    Mail button_mail(std::string subject, const MailButton& button, const MailText& last_words = {},
                      const std::shared_ptr<const MailFile>& qr_code = nullptr) const;
     // Ends with the button, and a link and headers to unsubscribe (RFC 8058) unless the key is "".
     Mail linked_mail(std::string subject, const MailText& text, const MailButton& button,

@@ -110,8 +110,7 @@ std::string mail_html(const Letterhead& head, const MailContent& content) {
     const std::string letter =
         masthead_html(head) + R"(<h1 style="margin:0;font:26px/1.25 Georgia,serif">)" + subject +
         "</h1>\n" + text_html(content.text) + '\n' + qr_code_html(head, content) +
-        button_html(content, accent) + paragraphs_html(content.last_words, Links::as_text) +
-        footer_html(head, content);
+        button_html(content, accent) + text_html(content.last_words) + footer_html(head, content);
     const std::string sheet = table_html(
         R"(width="100%" style="max-width:600px;table-layout:fixed")",
         R"(align="left" bgcolor="#ffffff" style="padding:24px;border-top:6px solid )" + accent +

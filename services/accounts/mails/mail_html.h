@@ -14,7 +14,7 @@ struct MailContent {
     MailText text;
     std::string button = {};  // its label; "": there is none
     std::string button_url = {};
-    std::string last_words = {};  // below the button
+    MailText last_words = {};  // below the button
     std::string unsubscribe_url = {};
     std::shared_ptr<const MailFile> qr_code = nullptr;  // of a ticket
 };

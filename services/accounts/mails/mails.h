@@ -57,10 +57,20 @@ struct MailedLot {
 Mail lots_mail(const Letterhead& head, Notice::Kind kind, const std::vector<MailedLot>& lots,
                const std::string& link_secret, const std::string& unsubscribe_key);
 
-// The same for a buyer's invoices, as the API has them. It has the last document of each.
+// The documents of a payment, which follow the mail's own text.
+struct Enclosure {
+    // `paper` is an invoice for the kind `invoice_issued`, and otherwise a gift receipt.
+    void add(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper);
+
+    MailText text;
+    bool has_invoice = false;
+};
+
+// Like lots_mail(), for a buyer's invoices, as the API has them. It has the last document of each.
 // REQUIRES: there are invoices, and each has a document
 Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& invoices,
-                   const std::string& link_secret, const std::string& unsubscribe_key);
+                   const std::string& link_secret, const std::string& unsubscribe_key,
+                   const Enclosure& enclosure = {});
 
 // The same for gift receipts.
 Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json>& receipts,
@@ -69,7 +79,7 @@ Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json
 // About a payment with a card: the charge of a saved one, its failure, or an order that was paid at
 // once. `paper` has the buyer's `invoice`, the `amount_units`, and the id of the `order`.
 Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper,
-               const std::string& link_secret);
+               const std::string& link_secret, const Enclosure& enclosure = {});
 
 // The same for one parcel of an invoice's `delivery`, with the invoice's `sale_name`.
 Mail parcel_mail(const Letterhead& head, const std::vector<nlohmann::json>& parcels,

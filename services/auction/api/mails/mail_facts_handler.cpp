@@ -35,6 +35,7 @@ std::int64_t seats_on_lines(const Sale& sale, const std::vector<InvoiceLine>& li
 json order_facts(const Sale& sale, const MailedBills& bills, const auto& is_meant) {
     std::vector<InvoiceLine> lines;
     std::vector<std::string> texts;
+    std::vector<std::size_t> gifts;  // positions in `texts`
     std::int64_t all_seats = 0;
     Units balance = 0;
     Units open = 0;
@@ -54,6 +55,7 @@ json order_facts(const Sale& sale, const MailedBills& bills, const auto& is_mean
             lines.push_back(line);
             if (reduced != nullptr) continue;
             const Order& order = sale.ledger.order(line.order);
+            if (line.kind == LineKind::gift) gifts.push_back(texts.size());
             texts.push_back(order.returned == 0 ? line.text
                                                 : times_text(order.standing_quantity()) +
                                                       sale.items.at(order.item).details.name);
@@ -62,6 +64,7 @@ json order_facts(const Sale& sale, const MailedBills& bills, const auto& is_mean
     const Units total = with_tax(lines, sale.details.currency.smallest_units()).total();
     const auto is_gift = [](const InvoiceLine& line) { return line.kind == LineKind::gift; };
     return {{"lines", texts},
+            {"gift_lines", gifts},
             {"seats", seats_on_lines(sale, lines) == 0 ? 0 : all_seats},
             {"total_units", static_cast<std::int64_t>(total)},
             {"due_units",
