@@ -145,7 +145,7 @@ constexpr RoutePolicy with_secret_in_path(RoutePolicy changed) {
 // to whom.
 constexpr std::string_view of_lot =
     "starting_bid closes_at seller currency increments buy_now_price buy_now_policy "
-    "hammer_tax_percent value";
+    "hammer_tax_percent value live";
 constexpr std::string_view of_item =
     "price levels stock max_per_buyer goal value tax_percent available_in_preview admits "
     "available_after_close price_includes_tax seats on_sale_until";
@@ -204,6 +204,8 @@ std::vector<Route> rest_routes() {
         {"POST", "/api/sales/<sale_id>/resume", operators, audited(), &RelayAPI::write},
         {"POST", "/api/sales/<sale_id>/close", operators, audited(), &RelayAPI::write},
         {"POST", "/api/sales/<sale_id>/end_timed_lots", operators, audited(), &RelayAPI::write},
+        {"DELETE", "/api/sales/<sale_id>/lots/<auction_id>", operators, audited(),
+         &RelayAPI::write},
         {"GET", "/api/sales/<sale_id>/items", anybody, unaudited, &RelayAPI::read_public},
         {"POST", "/api/sales/<sale_id>/items", operators, audited(of_item), &RelayAPI::write},
         {"GET", "/api/sales/<sale_id>/items/<item_id>", anybody, unaudited, &RelayAPI::read_secret},

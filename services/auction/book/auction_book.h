@@ -70,7 +70,8 @@ struct BookEvent {
     // live: the act that the clerk has done, or undone. corrected: an undo has discarded the lot.
     LiveAct act = LiveAct::bid;
     bool is_undone = false;
-    bool was_sold = false;  // corrected: the lot that the undo has discarded
+    bool was_sold = false;    // corrected: the lot that the undo has discarded
+    bool is_removed = false;  // corrected: the lot was removed from its sale
 };
 
 struct Applied {
@@ -349,6 +350,7 @@ class AuctionBook {
     Outcome expire(Sale& sale);
     void steer(Sale& sale, SaleStep step, const Command& command);
     OutcomeCode end_timed_lots(const Sale& sale, const Command& command);
+    OutcomeCode remove_lot(Sale& sale, AuctionId id, const Command& command);
     void steer(Auction& auction, const SteerLot& act);
     // Gives the lots from the position `first` to the one before `end` their ends in the sale.
     void schedule(const Sale& sale, std::size_t first, std::size_t end, const Command& command);

@@ -237,6 +237,8 @@ struct SteerSale {
     SaleStep step = SaleStep::open;  // not move_end
     // With close: only the lots that are not live end, and the sale keeps its state.
     bool is_of_timed_lots = false;
+    // With discard: only this lot is discarded, and its number becomes free.
+    AuctionId removed_lot = 0;
     bool operator==(const SteerSale&) const = default;
 };
 

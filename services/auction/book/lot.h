@@ -40,6 +40,42 @@ struct LotDetails {
     bool operator==(const LotDetails&) const = default;
 };
 
+// Whether a lot is live or timed, with the rules that its sale gives to a new lot of that kind.
+struct LotKind {
+    bool is_live = false;
+    Format format = Format::english;  // not dutch
+    Increments increments = {};
+    bool proxy = false;
+    std::optional<SoftClose> soft_close = {};  // without a hard end
+    bool retractions = false;
+    bool operator==(const LotKind&) const = default;
+};
+
+inline LotKind kind_of(const AuctionRules& rules) {
+    LotKind kind{rules.is_live, rules.format,     rules.increments,
+                 rules.proxy,   rules.soft_close, rules.retractions};
+    if (kind.soft_close) kind.soft_close->hard_end_us = 0;
+    return kind;
+}
+
+// The lot keeps its currency, seller and reserve, and its steps if the new format has steps.
+inline AuctionRules with_kind(const AuctionRules& before, const LotKind& kind) {
+    AuctionRules rules;
+    rules.currency = before.currency;
+    rules.seller = before.seller;
+    rules.reserve = before.reserve;
+    const bool keeps_steps =
+        kind.format == Format::english && before.increments.kind != Increments::Kind::none;
+    rules.increments = keeps_steps ? before.increments : kind.increments;
+    rules.is_live = kind.is_live;
+    rules.format = kind.format;
+    rules.proxy = kind.proxy;
+    rules.soft_close = kind.soft_close;
+    rules.new_leaders_extend = kind.soft_close.has_value();
+    rules.retractions = kind.retractions;
+    return rules;
+}
+
 // Changes an auction that has no bids yet. Values that are absent stay.
 struct EditAuction {
     AuctionId auction_id = 0;
@@ -64,9 +100,11 @@ struct EditAuction {
     std::optional<BuyNowPolicy> buy_now_policy = {};
     std::optional<std::optional<Percent>> hammer_tax = {};
     std::optional<std::optional<std::int64_t>> value = {};
+    std::optional<LotKind> kind = {};  // has no effect on a lot that is of this kind already
 
     bool changes_rules() const {
-        return reserve || seller || currency || increments || buy_now_price || buy_now_policy;
+        return reserve || seller || currency || increments || buy_now_price || buy_now_policy ||
+               kind;
     }
     bool operator==(const EditAuction&) const = default;
 };
@@ -83,6 +121,7 @@ inline LotDetails details_after(const EditAuction& edit, LotDetails details) {
 }
 
 inline AuctionRules rules_after(const EditAuction& edit, AuctionRules rules) {
+    if (edit.kind && edit.kind->is_live != rules.is_live) rules = with_kind(rules, *edit.kind);
     if (edit.reserve) rules.reserve = *edit.reserve;
     if (edit.seller) rules.seller = *edit.seller;
     if (edit.currency) rules.currency = *edit.currency;

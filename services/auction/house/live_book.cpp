@@ -111,6 +111,9 @@ Event event_of(const BookEvent& decided, const Auction& auction, std::uint64_t i
         // An undo has discarded a copy. The buyer of one that was still sold needs the correction.
         event.correction = decided.was_sold ? to_string(CorrectionKind::void_result) : "discard";
         event.summary = "discarded by an undo";
+    } else if (decided.is_removed) {
+        event.correction = "discard";
+        event.summary = "removed from its sale";
     }
     return event;
 }

@@ -80,6 +80,11 @@ void edit_lot_number(const nlohmann::json& object, const char* name, EditAuction
     edit.lot_number = read_lot_number(Fields(object).at(name));
 }
 
+// The caller adds the rules of the kind.
+void edit_kind(const nlohmann::json& object, const char* name, EditAuction& edit) {
+    edit.kind = LotKind{.is_live = Fields(object).at(name).flag()};
+}
+
 void write_if_set(JSONMembers& members, const char* name, const std::string& text) {
     if (!text.empty()) members.text(name, text);
 }
@@ -196,7 +201,7 @@ constexpr std::array all_lot_fields{
     not_in_sale(fixed_rule<&Rules::opens_at_us, &Field::time_us>("opens_at")),
     fixed_rule<&Rules::dutch, read_dutch>("dutch"),
     fixed_rule<&Rules::retractions, &Field::flag>("retractions"),
-    LotField{"live", Group::of_sale, set_live},
+    LotField{"live", Group::of_sale, set_live, edit_kind},
     LotField{"units", Group::of_sale, set_units},
 };
 

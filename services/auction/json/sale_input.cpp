@@ -61,6 +61,14 @@ CreateAuction read_new_lot(json object, const Sale& sale) {
     return create;
 }
 
+LotKind kind_in_sale(bool is_live, const Sale& sale) {
+    const json lot{{"sale_id", std::to_string(sale.id)},
+                   {"name", "Lot"},
+                   {"starting_bid", 1},
+                   {"live", is_live}};
+    return kind_of(*read_new_lot(lot, sale).rules);
+}
+
 CorrectAuction read_correction(const json& object) {
     const Fields fields(object);
     switch (read_code<CorrectionKind>(fields.at("kind"), correction_kinds)) {

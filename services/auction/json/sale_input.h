@@ -14,6 +14,8 @@ SaleId sale_of_create(const nlohmann::json& object);
 // A create request for a lot of this sale, which gets the sale's currency and defaults.
 CreateAuction read_new_lot(nlohmann::json object, const Sale& sale);
 
+LotKind kind_in_sale(bool is_live, const Sale& sale);
+
 // The caller must set auction_id, which is 0 in the result.
 CorrectAuction read_correction(const nlohmann::json& object);
 

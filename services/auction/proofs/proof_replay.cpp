@@ -175,6 +175,7 @@ class Replay {
         } else if (kind == "edit") {
             EditAuction edit = read_edit(with_reserve(act));
             edit.auction_id = id_;
+            if (edit.kind) edit.kind = read_kind(act);
             prepare_edit(edit);
             apply(act, std::move(edit));
         } else if (kind == "settle") {
@@ -234,6 +235,13 @@ class Replay {
         lot.sale_id = apply_at(1, CreateSale{std::move(sale)}).sale_id;
         lot.rules->opens_at_us = 0;
         id_ = apply(act, std::move(lot)).auction_id;
+    }
+
+    static LotKind read_kind(const ProofAct& act) {
+        auto rules = read_rules(act.object.at("rules"), {Money::units_per_whole}, true);
+        if (!rules || rules->dutch) contradict(act, "no sale has these rules for its lots");
+        rules->is_live = act.object.at("live") == true;
+        return kind_of(*rules);
     }
 
     void prepare_edit(EditAuction& edit) const {

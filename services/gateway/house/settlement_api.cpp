@@ -1,6 +1,7 @@
 #include "services/gateway/house/settlement_api.h"
 
 #include <cstddef>
+#include <optional>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -11,6 +12,7 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/invalid_field.h"
 #include "common/http/url.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/names.h"
@@ -52,6 +54,21 @@ std::string page_query(const JSONRequest& request) {
         query += "&after=" + std::to_string(*after);
     }
     return query;
+}
+
+// Earlier releases did not read the body of a request for reminders, so it may be anything.
+std::optional<std::set<AccountNumber>> read_chosen_accounts(const JSONRequest& request) {
+    const json body = try_parse_json(request.body());
+    const auto field = body.is_object() ? Fields(body).find("accounts") : std::nullopt;
+    if (!field) return std::nullopt;
+    const json& list = field->list(1, limits::max_names,
+                                   "accounts must be a list of 1 to " +
+                                       std::to_string(limits::max_names) + " account numbers");
+    std::set<AccountNumber> accounts;
+    for (std::size_t i = 0; i < list.size(); ++i) {
+        accounts.insert(field->entry(i, "an entry of accounts").account());
+    }
+    return accounts;
 }
 
 // ---- Comma-separated values (RFC 4180) ---------------------------------------------------------
@@ -236,12 +253,19 @@ struct SettlementAPI::Debts {
         unreachable.insert(bidder);
         if (const auto account = parse_account_name(bidder)) unasked.insert(*account);
     }
+    void keep_only(const std::set<AccountNumber>& chosen) {
+        std::erase_if(unasked, [&chosen](AccountNumber one) { return !chosen.contains(one); });
+        unreachable.clear();
+        for (const AccountNumber account : unasked) unreachable.insert(name_of_account(account));
+    }
 };
 
 Task<Response> SettlementAPI::remind(JSONRequest request, CallerCheck check) {
     if (!people_.has_service()) throw HTTPError(404, no_mails_message);
+    const auto chosen = read_chosen_accounts(request);
     co_await check;
     Debts debts = co_await collect_debts(request);
+    if (chosen) debts.keep_only(*chosen);
     const char* const path = is_done(request) ? "/mails/reachable" : "/mails/reminders";
     std::int64_t reminded = 0;
     int batches = 0;

@@ -131,7 +131,6 @@ class Rehearsal {
             if (at != std::string::npos) path.replace(at, parameter.size(), value());
         };
         std::string lot_id;
-        fill("<auction_id>", [&] { return lot_id = lot(needs_owner ? who.number : 0); });
         std::string sale_path;
         fill("<sale_id>", [&] {
             const json sale =
@@ -142,6 +141,13 @@ class Rehearsal {
                 key.ends_with("/end_timed_lots"))
                 done("POST", "/api/sales/" + id + "/open", json::object());
             return id;
+        });
+        fill("<auction_id>", [&]() -> std::string {
+            if (sale_path.empty()) return lot_id = lot(needs_owner ? who.number : 0);
+            const std::string sale_id = sale_path.substr(sale_path.rfind('/') + 1);
+            return done(
+                "POST", "/api/auctions",
+                {{"sale_id", sale_id}, {"name", "Lamp"}, {"starting_bid", 5}})["auction"]["id"];
         });
         fill("<item_id>", [&] {
             done("POST", sale_path + "/items", {{"name", "Seat"}, {"price", 5}});

@@ -51,6 +51,15 @@ void Organiser::change_sale() {
             lots_.push_back(answer["auction"]["id"]);
             ++lot_counts_[sales_.back()];
         });
+    } else if (choice == 2) {
+        writer_.write("PATCH", "/auctions/" + lots_.back(),
+                      {{"live", world_.queue().happens(0.5)}});
+    } else if (choice == 3) {
+        writer_.write("DELETE", path + "/lots/" + lots_.back(), json::object(),
+                      [this](const json&) {
+                          lots_.pop_back();
+                          --lot_counts_[sales_.back()];
+                      });
     } else if (choice == 14 && lots_.size() > 2) {
         writer_.write("POST", path + "/end_timed_lots", json::object());
     } else if (choice < 15) {

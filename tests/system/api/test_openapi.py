@@ -334,6 +334,10 @@ class Walk(SystemTest):
             "name": "Rehearsal", "description": "A story.", "place": "The hall", "goal": 500,
             "starts_at": 2_000_000_000, "cover": None,
             "sponsors": [{"name": "Bakery", "url": "https://bakery.example"}]}, **sale)
+        spare = self.ask("POST", "/api/auctions", {**sale, "name": "Jug", "starting_bid": 10})
+        jug = {"auction_id": spare.json["auction"]["id"]}
+        self.walk("PATCH", lot, 200, {"live": True}, **jug)
+        self.walk("DELETE", one + "/lots/{auction_id}", 200, **sale, **jug)
         self.walk("PUT", one + "/screen", 200, {"show": "sponsors"}, **sale)
         self.walk("GET", one, 200, query="?lot_ids=1", **sale)
         for step in ("open", "pause", "resume"):

@@ -64,6 +64,24 @@ bool InvoiceContext::is_unpaid(const Sale& sale, AuctionId lot) const {
     return shares_[lot].paid_us == 0;
 }
 
+std::int64_t InvoiceContext::last_request_us(const Sale& sale, const Party& buyer) const {
+    const auto [entry, is_new] = requests_.try_emplace(sale.id);
+    auto& by_bidder = entry->second;
+    if (is_new && is_known()) {
+        for (const MessageTable::Messages& queued : book_->messages().all()) {
+            const std::int64_t unix_us = book_->public_clock().at(queued.time_us);
+            for (const AccountNumber reminded : queued.accounts) {
+                by_bidder[name_of_account(reminded)] = unix_us;
+            }
+            const bool asks = queued.kind == Notice::Kind::invoice_issued ||
+                              queued.kind == Notice::Kind::charge_failed;
+            if (!asks || queued.sale_id != sale.id) continue;
+            for (const InvoiceMessage& one : queued.invoices) by_bidder[one.buyer] = unix_us;
+        }
+    }
+    return by_bidder[buyer.bidder];
+}
+
 std::vector<std::string> InvoiceContext::house_warnings() const {
     std::vector<std::string> codes;
     if (!is_known()) return codes;

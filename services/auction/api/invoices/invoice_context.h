@@ -53,6 +53,9 @@ class InvoiceContext {
     AccountNumber merged_into(const Party& party) const;
     const OpenLots& open_lots(const Sale& sale, const std::string& bidder) const;
     bool is_unpaid(const Sale& sale, AuctionId lot) const;
+    // When a mail that asks the buyer to pay was last queued, in Unix time. Returns 0 if the book
+    // has no such message; it keeps them for limits::message_keep_us.
+    std::int64_t last_request_us(const Sale& sale, const Party& buyer) const;
     // A warning code for each detail that documents need and the house's profile lacks.
     std::vector<std::string> house_warnings() const;
 
@@ -63,6 +66,7 @@ class InvoiceContext {
     CardMode card_mode_ = CardMode::off;
     mutable std::map<SaleId, std::map<std::string, OpenLots>> open_lots_;  // by folded_name()
     mutable std::map<AuctionId, LotShare> shares_;
+    mutable std::map<SaleId, std::map<std::string, std::int64_t>> requests_;  // by bidder
 };
 
 }  // namespace gavel::auction

@@ -198,6 +198,21 @@ void add_delivery(SaleObject& invoice, const Sale& sale, const Party& buyer,
     });
 }
 
+// What a list of bills shows instead of their lines.
+void add_overview(SaleObject& invoice, const Sale& sale, const Party& buyer,
+                  const Charges& position, const InvoiceContext& context) {
+    const auto count = [&position](LineKind kind) {
+        return std::ranges::count(position.lines, kind, &InvoiceLine::kind);
+    };
+    SaleObject out(invoice.begin("overview"), sale);
+    out.number("lots", count(LineKind::hammer));
+    out.number("gifts", count(LineKind::gift) + count(LineKind::donation));
+    out.number("uncollected_lots", std::ssize(lots_to_hand_over(sale, buyer)));
+    out.flag("has_email", !text_member(context.present_person(buyer), "email").empty());
+    const std::int64_t asked_us = context.last_request_us(sale, buyer);
+    if (asked_us != 0) out.time("asked_at", asked_us);
+}
+
 // `unbilled` is the part that is on no bill yet, and so in none of the report's other sums.
 void add_report_raised(SaleObject& report, const Sale& sale, const AuctionBook& book) {
     SaleObject out(report.begin("raised"), sale);
@@ -254,7 +269,7 @@ void append_invoice(std::string& out, const Sale& sale, const Party& buyer,
     invoice.sums(position);
     invoice.balance(position.total(), sum_of(buyer.payments));
     add_delivery(invoice, sale, buyer, context);
-    if (detail == Detail::sums) return;
+    if (detail == Detail::sums) return add_overview(invoice, sale, buyer, position, context);
     invoice.lines(position, [&sale](SaleObject& line, const InvoiceLine& of) {
         const LedgerLot& lot = sale.ledger.lots.at(of.id);
         line.lot(of.id, lot.label);

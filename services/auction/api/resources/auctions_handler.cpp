@@ -65,6 +65,14 @@ class AuctionsHandler : public JSONRequestHandler {
         check_edited_fields(request.object());
         EditAuction edit = read_edit(request.object());
         edit.auction_id = id;
+        if (edit.kind) {
+            const SubmitError missing = house_.not_caught_up();
+            if (missing != SubmitError::none) return respond(answer_for(missing));
+            const AuctionBook& book = house_.live().book();
+            const Auction* const lot = book.find(id);
+            const Sale* const sale = lot == nullptr ? nullptr : book.sales().find(lot->sale_id());
+            if (sale != nullptr) edit.kind = kind_in_sale(edit.kind->is_live, *sale);
+        }
         submitter_.submit(request, std::move(edit), submitter_.render_auction(request, 200),
                           respond);
     }

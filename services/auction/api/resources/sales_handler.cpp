@@ -48,6 +48,8 @@ class SalesHandler : public JSONRequestHandler {
               &SalesHandler::steer_sale<SaleStep::close>);
         route("POST", "/sales/<sale_id>/end_timed_lots", internal(AnsweredBy::leader),
               &SalesHandler::end_timed_lots);
+        route("DELETE", "/sales/<sale_id>/lots/<auction_id>", internal(AnsweredBy::leader),
+              &SalesHandler::remove_lot);
         route("POST", "/sales/<sale_id>/terms/accept", internal(AnsweredBy::leader),
               &SalesHandler::accept_terms);
     }
@@ -138,6 +140,14 @@ class SalesHandler : public JSONRequestHandler {
     void end_timed_lots(const JSONRequest& request, const Responder& respond) {
         const SteerSale steer{
             .sale_id = sale_id_of(request), .step = SaleStep::close, .is_of_timed_lots = true};
+        submitter_.submit(request, steer, render_sale(request, 200), respond);
+    }
+
+    void remove_lot(const JSONRequest& request, const Responder& respond) {
+        const AuctionId lot = auction_id_of(request);
+        if (lot == 0) throw HTTPError(404, "auction not found");  // 0 would discard the sale
+        const SteerSale steer{
+            .sale_id = sale_id_of(request), .step = SaleStep::discard, .removed_lot = lot};
         submitter_.submit(request, steer, render_sale(request, 200), respond);
     }
 

@@ -13,7 +13,11 @@ Outcome AuctionBook::decide(Auction& auction, const EditAuction& edit, const Com
     const AuctionStatus status = effective_status(auction);
     if (is_over(status)) return outcome_for(auction, OutcomeCode::not_open, status);
     if (!is_editable(auction)) return outcome_for(auction, OutcomeCode::has_bids);
-    std::int64_t end_us = auction.closing_time_us;
+    // A lot of another kind loses its end. If it is timed now, reorder() gives it that of its
+    // place.
+    const bool changes_kind = edit.kind && edit.kind->is_live != (auction.live() != nullptr);
+    const bool sets_end = changes_kind || edit.closes_at_us;
+    std::int64_t end_us = changes_kind ? 0 : auction.closing_time_us;
     if (edit.closes_at_us) {
         end_us =
             *edit.closes_at_us == 0 ? 0 : clock_.to_log_us(*edit.closes_at_us) + auction.ahead_us;
@@ -29,10 +33,12 @@ Outcome AuctionBook::decide(Auction& auction, const EditAuction& edit, const Com
     ++auction.edits->count;
     auction.edits->last_us = time_us_;
     change_lot(auction, edit);
-    if (edit.closes_at_us) set_end(auction, end_us);
-    if (auction.place && edit.closes_at_us) auction.place->has_own_end = end_us != 0;
+    if (sets_end) set_end(auction, end_us);
+    if (auction.place && sets_end) {
+        auction.place->has_own_end = end_us != 0 || auction.live() != nullptr;
+    }
     add_event(Event::Type::edited, auction);
-    if (auction.place && (edit.lot_number || edit.closes_at_us)) {
+    if (auction.place && (edit.lot_number || sets_end)) {
         reorder(auction, edit.lot_number.value_or(auction.place->lot_number));
     }
     return outcome_for(auction, OutcomeCode::accepted);
@@ -56,6 +62,10 @@ void AuctionBook::change_lot(Auction& auction, const EditAuction& edit) {
     }
     auto& first_reserve = auction.edits->first_reserve;
     if (edit.reserve && !first_reserve) first_reserve.emplace(auction.rule_state->rules.reserve);
+    if (rules.is_live != auction.rule_state->rules.is_live) {
+        auction.rule_state->live = {};
+        if (rules.is_live) auction.rule_state->live = LiveLot();
+    }
     auction.rule_state->rules = std::move(rules);
     note_seller(auction);
 }

@@ -18,15 +18,18 @@ bool has_valid_end(const CreateAuction& create, std::int64_t now_us) {
 std::optional<OutcomeCode> refusal_in_sale(const Sale* sale, const Auction& auction,
                                            const EditAuction& edit) {
     if (sale == nullptr) {
-        const bool needs_sale = edit.lot_number || edit.hammer_tax || edit.value;
+        const bool needs_sale = edit.lot_number || edit.hammer_tax || edit.value || edit.kind;
         return needs_sale ? std::optional(OutcomeCode::breaks_sale) : std::nullopt;
     }
     if (edit.currency && *edit.currency != sale->details.currency) return OutcomeCode::breaks_sale;
     if (!sale->details.currency.can_express({edit.value.value_or(0).value_or(0)})) {
         return OutcomeCode::too_fine;
     }
+    const bool was_live = auction.live() != nullptr;
+    const bool is_live = edit.kind ? edit.kind->is_live : was_live;
+    if (is_live != was_live && sale->state != SaleState::preview) return OutcomeCode::sale_state;
+    if (is_live && edit.closes_at_us) return OutcomeCode::has_no_end;
     if (const LiveLot* const live = auction.live()) {
-        if (edit.closes_at_us) return OutcomeCode::has_no_end;
         const bool moves_ask = edit.starting_bid || edit.increments;
         if (moves_ask && live->now.stage != LiveStage::upcoming) return OutcomeCode::wrong_stage;
     }

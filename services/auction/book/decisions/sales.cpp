@@ -154,6 +154,9 @@ Outcome AuctionBook::decide(const SteerSale& change, const Command& command) {
     Sale* const sale = sales_.find_mutable(change.sale_id);
     if (sale == nullptr) return sale_outcome(change.sale_id, OutcomeCode::no_such_sale);
     if (change.is_of_timed_lots) return sale_outcome(sale->id, end_timed_lots(*sale, command));
+    if (change.removed_lot != 0) {
+        return sale_outcome(sale->id, remove_lot(*sale, change.removed_lot, command));
+    }
     if (change.step == SaleStep::discard || state_after(change.step) != sale->state) {
         if (const auto refusal = refusal_of(*this, *sale, change.step))
             return sale_outcome(sale->id, *refusal);
@@ -175,6 +178,24 @@ OutcomeCode AuctionBook::end_timed_lots(const Sale& sale, const Command& command
         decide(*auction, CloseAuction{lot.id}, command);
         add_act(*auction, CloseAuction{lot.id}, command.caller.value_or(""));
     }
+    return OutcomeCode::accepted;
+}
+
+// No lot of a sale in preview has had a bid. The lot's journal gets the same act as when the whole
+// sale is discarded, so its proof stays valid.
+OutcomeCode AuctionBook::remove_lot(Sale& sale, AuctionId id, const Command& command) {
+    Auction* const lot = auctions_.find_mutable(id);
+    if (lot == nullptr || lot->sale_id() != sale.id) return OutcomeCode::not_found;
+    if (lot->is_discarded()) return OutcomeCode::accepted;
+    if (sale.state != SaleState::preview || may_have_bids(*lot)) return OutcomeCode::sale_state;
+    if (is_locked(id)) return OutcomeCode::in_transaction;
+    const SteerLot act{id, SaleStep::discard};
+    steer(*lot, act);
+    events_.back().is_removed = true;
+    add_act(*lot, act, command.caller.value_or(""));
+    const std::size_t position = sale.position_of(lot->place->lot_number);
+    sale.lots.erase(sale.lots.begin() + static_cast<std::ptrdiff_t>(position));
+    displace(sale, position);
     return OutcomeCode::accepted;
 }
 

@@ -110,7 +110,8 @@ void fields(Is<EditAuction> auto& edit, auto& codec) {
                    field<10, 19>(edit.buy_now_price),   //
                    field<11, 19>(edit.buy_now_policy),  //
                    field<12, 19>(edit.hammer_tax),      //
-                   field<13, 21>(edit.value));
+                   field<13, 21>(edit.value),           //
+                   field<14, 35>(edit.kind));
     require_units(edit.value.value_or(0).value_or(0), 0, codec);
     codec.require(edit.buy_now_policy.value_or(BuyNowPolicy::always) <= BuyNowPolicy::always,
                   "a rule of an auction has an unknown value");
@@ -142,6 +143,12 @@ void fields(Is<SoftClose> auto& soft_close, auto& codec) {
     require_duration(soft_close.window_seconds, codec);
     require_duration(soft_close.extension_seconds, codec);
     codec.require(soft_close.hard_end_us >= 0, "a time is out of range");
+}
+
+void fields(Is<LotKind> auto& kind, auto& codec) {
+    codec(kind.is_live, kind.format, kind.increments, kind.proxy, kind.soft_close,
+          kind.retractions);
+    codec.require(kind.format < Format::dutch, "a kind of lot has an unknown format");
 }
 
 void fields(Is<DutchFall> auto& dutch, auto& codec) {

@@ -294,9 +294,11 @@ void fields(Is<EditSale> auto& edit, auto& codec) {
 
 void fields(Is<SteerSale> auto& steer, auto& codec) {
     codec(steer.sale_id, steer.step);
-    codec.numbered(field<1, 31>(steer.is_of_timed_lots));
+    codec.numbered(field<1, 31>(steer.is_of_timed_lots),  //
+                   field<2, 35>(steer.removed_lot));
     codec.require(steer.step <= SaleStep::discard &&
-                      (!steer.is_of_timed_lots || steer.step == SaleStep::close),
+                      (!steer.is_of_timed_lots || steer.step == SaleStep::close) &&
+                      (steer.removed_lot == 0 || steer.step == SaleStep::discard),
                   "a sale has an unknown step");
 }
 

@@ -202,6 +202,7 @@ class ActionMembers {
     void operator()(const EditAuction& edit) {
         members_.text("act", "edit");
         changes(edit);
+        if (edit.kind) write_kind(*edit.kind);
         if (!edit.closes_at_us) return;
         if (*edit.closes_at_us == 0) {
             members_.begin("closes_at") += "null";
@@ -284,6 +285,15 @@ class ActionMembers {
             append_json_string(out += std::exchange(before, ','), bidder);
         }
         out += ']';
+    }
+
+    void write_kind(const LotKind& kind) {
+        members_.flag("live", kind.is_live);
+        RuleState of_kind;
+        of_kind.rules.currency = auction_.rule_state->rules.currency;
+        of_kind.rules = with_kind(of_kind.rules, kind);
+        JSONObject rules(members_.begin("rules"));
+        write_rules(rules, of_kind);
     }
 
     // All but the end.
