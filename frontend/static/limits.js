@@ -147,7 +147,6 @@ export const PICKER_CHOICES = 50;
 export const OWN_BIDS_SHOWN = 50;
 
 // ---- A lot's page ----------------------------------------------------------------
-export const NEXT_BIDS_SHOWN = 3;
 // A second press within this time is part of a double click.
 export const DOUBLE_PRESS_MS = 500;
 // A control that shifts by no more than this has not moved under the finger.
@@ -156,8 +155,6 @@ export const MOVED_PX = 8;
 // lack its decimal sign.
 export const FAR_ABOVE = 10;
 export const BIDS_RELOAD_MS = 500;
-export const CHART_DRAW_MS = 250;
-export const CHART_EXTEND_MS = 2_000;
 
 // ---- Selling: the server's limits ------------------------------------------------
 export const BIDDER_BYTES = 255;
@@ -348,6 +345,7 @@ export const SEAT_NAME_BYTES = 100;
 export const SEAT_ANSWER_BYTES = 200;
 export const SIGN_IN_PAGE_BYTES = 500; // of the address to which a mailed link leads
 export const CHARGES_AT_ONCE = 1_000; // in a request
+export const REMINDERS_AT_ONCE = 1_000;
 export const CHARGES_SHOWN = 300;
 export const CARD_CHECKS = 20; // after a return from the provider, while the result is unknown
 export const CARD_CHECK_PAUSE_MS = 2_000;

@@ -4,6 +4,7 @@ import { DOOR_MATCHES_SHOWN } from '../limits.js';
 import { texts } from '../texts/staff_texts.js';
 import { readList } from './lists.js';
 import { read, RequestError, reworded } from './requests.js';
+import { changeSeat } from './seats.js';
 import { salePath, write } from './writes.js';
 
 const explained = reworded(
@@ -65,6 +66,6 @@ export async function recordArrival(saleId, arrival, onRetry) {
  * @param {Api.SeatChange} change
  * @param {OnRetry} onRetry
  */
-export async function changeSeat(saleId, change, onRetry) {
-  await write('PATCH', `${salePath(saleId)}/seats`, { seats: [change] }, onRetry).catch(explained);
+export async function changeSeatAtDoor(saleId, change, onRetry) {
+  await changeSeat(saleId, change, onRetry).catch(explained);
 }

@@ -3,6 +3,7 @@
 import { DOOR_SEARCH_LENGTH, GUESTS_A_REQUEST, GUESTS_SEARCHED } from '../limits.js';
 import { setAccountName } from '../state/account_names.js';
 import { findPeople, isSureMatch } from '../state/people.js';
+import { hasCurrentFormat } from '../state/sales.js';
 import { texts } from '../texts/staff_texts.js';
 import { isOfEarlierRelease, readDoor } from './door.js';
 import { readAccounts } from './reads.js';
@@ -39,19 +40,11 @@ export function lacksLimit({ role, state, limit, has_sale_limit: isDecided }) {
 }
 
 /**
- * False while a part of the cluster runs release 0.6, which refuses the fields for it.
- * @param {Api.Sale} sale
- */
-export function countsParties(sale) {
-  return sale.ends_at !== undefined;
-}
-
-/**
  * True if a guest without a ticket counts only when she is marked as coming.
  * @param {Api.Sale} sale
  */
 export function marksComing(sale) {
-  return countsParties(sale) && Boolean(sale.ticket_count);
+  return hasCurrentFormat(sale) && Boolean(sale.ticket_count);
 }
 
 /**

@@ -7,7 +7,7 @@ import { onWritten } from './writes.js';
 
 /** @typedef {import('./writes.js').Written} Written */
 
-const OF_LOT = /^api\/auctions\/\d+/;
+const OF_LOT = /^api\/(?:auctions|sales\/\d+\/lots)\/(\d+)/;
 const OF_SALE = /^api\/sales\/(\d+)(?:\/(?:open|pause|resume|close))?$/;
 // These refusals can mean that the lot or sale is not as the page shows it.
 const CONFLICTS = [409, 412];
@@ -34,10 +34,10 @@ export function followWrites(model) {
 async function updateLots({ store }, { path, answer }, index) {
   const lots = [...(answer.results ?? []).map(({ response }) => response), answer]
     .flatMap((part) => part?.auction ?? []);
-  const lotPath = OF_LOT.exec(path)?.[0];
-  if (lots.length === 0 && lotPath !== undefined) {
+  const lotId = OF_LOT.exec(path)?.[1];
+  if (lots.length === 0 && lotId !== undefined) {
     /** @type {Api.OneAuction} */
-    const { auction } = await read(`${lotPath}?bids=0&min_index=${index}`);
+    const { auction } = await read(`api/auctions/${lotId}?bids=0&min_index=${index}`);
     lots.push(auction);
   }
   store.putWritten(lots, index);

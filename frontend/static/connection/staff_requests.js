@@ -171,6 +171,16 @@ export function editLot(id, fields, onRetry) {
 }
 
 /**
+ * The server allows this only before the sale opens.
+ * @param {string} saleId
+ * @param {string} id
+ * @param {() => void} onRetry
+ */
+export function removeLot(saleId, id, onRetry) {
+  return send('DELETE', `${salePath(saleId)}/lots/${id}`, {}, onRetry);
+}
+
+/**
  * @param {string} id
  * @param {Api.LiveAct} act
  */

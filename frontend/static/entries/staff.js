@@ -3,7 +3,6 @@
 import '../app.js'; // see guests.js
 
 export { BuyersPage } from '../views/checkout/buyers_page.js';
-export { ChargesPage } from '../views/checkout/charges_page.js';
 export { ConsignorsPage } from '../views/checkout/consignors_page.js';
 export { CreditsPage } from '../views/checkout/credits_page.js';
 export { ReportPage } from '../views/checkout/report_page.js';

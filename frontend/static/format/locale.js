@@ -69,7 +69,6 @@ const MONEY_KINDS = {
   cents: { minimumFractionDigits: 2, maximumFractionDigits: 2 },
   precise: { minimumFractionDigits: AMOUNT_DECIMALS, maximumFractionDigits: AMOUNT_DECIMALS },
   whole: { minimumFractionDigits: 0, maximumFractionDigits: 0 },
-  short: { notation: 'compact', minimumFractionDigits: 0, maximumFractionDigits: 2 },
 };
 export const moneyFormat = lazily((to, currency, kind = 'usual') => new Intl.NumberFormat(to, {
   style: 'currency', currency: currency || DEFAULT_CURRENCY, currencyDisplay: 'narrowSymbol',
@@ -104,9 +103,9 @@ export function formatMoneyBriefly(amount, currency = null) {
     ? moneyFormat(currency, 'whole').format(amount) : formatMoney(amount, currency);
 }
 
-// For the axis of a chart.
-export function formatMoneyShortly(amount, currency = null) {
-  return moneyFormat(currency, 'short').format(amount);
+// The price of a lot, or a bid. Lots without a currency keep the decimals of the first page.
+export function formatPrice(amount, currency = null) {
+  return currency === null ? formatMoney(amount) : formatMoneyBriefly(amount, currency);
 }
 
 // The number of decimals of the currency.
@@ -207,14 +206,6 @@ export function formatEventTime(unixSeconds, timeZone) {
 export function formatDay(unixSeconds, timeZone) {
   const date = dateOf(unixSeconds);
   return date === null ? '' : dayIn(timeZone).format(date);
-}
-
-// For the axis of a chart that spans `spanSeconds`.
-export function formatTick(unixSeconds, spanSeconds) {
-  const date = dateOf(unixSeconds);
-  if (date === null) return '';
-  if (spanSeconds > DAY_SECONDS) return dayAndTime().format(date);
-  return (spanSeconds < 600 ? timeOfDay : shortTime)().format(date);
 }
 
 // The narrow German units do not match: "1h 05 Min.".

@@ -1,6 +1,6 @@
 // Describes the house's corrections of a lot.
 
-import { formatMoney } from '../format/locale.js';
+import { formatPrice } from '../format/locale.js';
 import { shortened } from '../format/text.js';
 import { TEXT_SHOWN } from '../limits.js';
 import { displayName } from '../state/account_names.js';
@@ -53,7 +53,7 @@ function effectOf({ kind, bidder = '', price = null, all = false, changed = [] }
       : texts.corrections.voidBid({ bidder: name });
   }
   if (kind === 'award') {
-    return texts.corrections.award({ bidder: name, price: formatMoney(price ?? 0, currency) });
+    return texts.corrections.award({ bidder: name, price: formatPrice(price ?? 0, currency) });
   }
   if (kind === 'void_result') return texts.corrections.voidResult;
   return fields.length === 0 ? texts.corrections.corrected

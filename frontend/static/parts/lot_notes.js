@@ -1,6 +1,6 @@
 // What a catalogue says of a lot beside its title and description.
 
-import { formatMoney } from '../format/locale.js';
+import { formatPrice } from '../format/locale.js';
 import { NOTES } from '../state/lot_fields.js';
 import { texts } from '../texts/texts.js';
 
@@ -19,7 +19,7 @@ export function notesOf(lot) {
  */
 export function worthOf({ estimate_low: low, estimate_high: high, value, currency }) {
   const [from, to, worth] = [low, high, value]
-    .map((amount) => (amount ? formatMoney(amount, currency) : ''));
+    .map((amount) => (amount ? formatPrice(amount, currency) : ''));
   return [estimateWords(from, to), worth && texts.lot.value({ amount: worth })].filter(Boolean);
 }
 

@@ -1,23 +1,16 @@
-// The next amounts that somebody can bid on a lot.
+// The next amount that somebody can bid on a lot.
 
 import { decimalsOf } from '../format/locale.js';
 import { AMOUNT_DECIMALS, AMOUNT_MAX } from '../limits.js';
 import { incrementAt } from './rules.js';
 
-// At most `count`, the lowest first: by the lot's increments, or round amounts without them.
-export function nextBids({ current_bid: price, currency, rules }, count) {
-  const increments = rules?.increments ?? null;
-  const hasIncrements = incrementAt(price, increments) > 0;
+// By the lot's increments, or a round amount without them. Null if no higher amount is allowed.
+export function nextBid({ current_bid: price, currency, rules }) {
+  const hasIncrements = incrementAt(price, rules?.increments ?? null) > 0;
   const least = rules?.min_next_bid ?? 0;
-  const bids = [];
-  let next = hasIncrements ? least : Math.max(least, nextSensibleAmount(price));
-  while (bids.length < count) {
-    next = roundedUp(next, decimalsOf(currency));
-    if (next > AMOUNT_MAX) break;
-    bids.push(next);
-    next = hasIncrements ? next + incrementAt(next, increments) : nextSensibleAmount(next);
-  }
-  return bids;
+  const next = roundedUp(hasIncrements ? least : Math.max(least, nextSensibleAmount(price)),
+    decimalsOf(currency));
+  return next > AMOUNT_MAX ? null : next;
 }
 
 const SMALLEST_STEP = 0.05;

@@ -190,6 +190,14 @@ export function isAnnounced(sale) {
 }
 
 /**
+ * False while a part of the cluster runs release 0.6, which refuses the fields of format 35.
+ * @param {Sale} sale
+ */
+export function hasCurrentFormat(sale) {
+  return sale.ends_at !== undefined;
+}
+
+/**
  * A sale does not say whether it is for a charity. One with a buyer's premium counts as commercial,
  * unless it has an appeal, or the house has a text for gift receipts.
  * @param {Sale | null | undefined} sale

@@ -4,7 +4,7 @@
 import { retryLoaders, statusOfLoaders } from '../connection/loader.js';
 import { importEntry } from '../connection/modules.js';
 import { shortened } from '../format/text.js';
-import { formatMoney, formatTime, formatWhole } from '../format/locale.js';
+import { formatPrice, formatTime, formatWhole } from '../format/locale.js';
 import { setData, setText } from '../parts/element.js';
 import { pathOf } from '../parts/lot_image.js';
 import { itemsTabOf, listHashOf, saleHashOf } from '../parts/sale_words.js';
@@ -28,6 +28,7 @@ export class Masthead {
   #logo = document.getElementById('logo');
   #staff = document.querySelector('.nav [data-section="operators"]');
   #api = document.querySelector('.nav [data-section="api"]');
+  #history = document.querySelector('.nav [data-section="history"]');
   #brand = document.querySelector('.brand');
   #nav = document.querySelector('.nav');
   #footer = document.querySelector('.footer-links');
@@ -65,7 +66,7 @@ export class Masthead {
     // The rest of a limit is shown only while there is one, and something to spend it on.
     const left = sales.loaded && sale?.state !== 'CLOSED' ? identity.leftFor(where) : null;
     setText(this.#account.lastElementChild,
-      left > 0 ? texts.shell.amountLeft({ amount: formatMoney(left, where.currency) }) : '');
+      left > 0 ? texts.shell.amountLeft({ amount: formatPrice(left, where.currency) }) : '');
     this.#drawSaleLinks(sale);
     const { outbid } = this.#model.standings.count();
     this.#outbid.parentElement.hidden = outbid === 0;
@@ -90,6 +91,9 @@ export class Masthead {
       lead(link, hashes[section]);
       if (section === 'give' && give !== null) setText(link, itemsTabOf(sale));
     }
+    // In a sale, guests reach the history of a lot from its page.
+    this.#history.hidden = sale !== null && !identity.isOpenMode && !identity.isAtDesk
+      && !identity.mayAudit;
     const isRare = (section) => {
       if (sale !== null) return section === 'history' || (section !== 'mine' && !identity.account);
       if (!isPlainHouse(this.#model) || identity.account !== null) return false;
@@ -152,7 +156,7 @@ export class Masthead {
     setText(name, account === null ? texts.shell.signIn : account.name);
     const paddle = identity.paddleIn(this.#model.sales.current);
     // A guest would take the account's number for a paddle.
-    const hasNoPaddle = paddle === null && this.#model.sales.current?.has_paddles
+    const hasNoPaddle = paddle === null && this.#model.sales.all.some((one) => one.has_paddles)
       && account?.role === 'bidder' && account.name !== '';
     const sign = account === null || hasNoPaddle ? '' : `#${account.number}`;
     setText(number, paddle && `#${paddle}` !== sign ? paddle : sign);

@@ -49,6 +49,7 @@ declare module '*/locale.js' {
   function formatMinute(unixSeconds: number): string;
   function formatMoney(amount: number, currency?: string | null): string;
   function formatMoneyBriefly(amount: number, currency?: string | null): string;
+  function formatPrice(amount: number, currency?: string | null): string;
   function formatPercent(number: number): string;
   function formatWhole(number: number): string;
 }

@@ -2,7 +2,7 @@
 
 import { rename, signOut } from '../../connection/session.js';
 import { write } from '../../connection/writes.js';
-import { formatFullTime, formatMoney } from '../../format/locale.js';
+import { formatFullTime, formatPrice } from '../../format/locale.js';
 import { admissionWords, CardLink } from '../../parts/card_words.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element, setText } from '../../parts/element.js';
@@ -11,7 +11,6 @@ import { fold } from '../../parts/fold.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { saleNameOf } from '../../parts/sale_words.js';
 import { ROLE_WORDS } from '../../parts/role_words.js';
-import { displayName } from '../../state/account_names.js';
 import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/texts.js';
 import { CredentialList } from './credential_list.js';
@@ -93,7 +92,7 @@ export class AccountPage {
       : admissionWords(sale) || texts.account.awaitsApproval);
     this.#cardLink.draw(asksName ? null : sale, { onlyIfNeeded: true });
     this.#card.draw(true);
-    setText(this.#heading, account.name === '' ? this.title : displayName(`#${account.number}`));
+    setText(this.#heading, account.name || this.title);
     this.#name.setHint(nameHintOf(this.#model));
     this.#forBidding.hidden = !account.for_bidding;
     this.#recovery.hidden = !this.#identity.isOperator;
@@ -112,7 +111,7 @@ export class AccountPage {
   #limitFacts() {
     const { identity, sales: { current: sale }, house } = this.#model;
     const where = identity.limitScope(sale, house.currency);
-    const money = (amount) => formatMoney(amount, where.currency);
+    const money = (amount) => formatPrice(amount, where.currency);
     const limit = identity.limitIn(where.sale_id);
     const inSale = (words) => (sale === null ? words : `${words} · ${saleNameOf(sale)}`);
     const used = identity.committedFor(where);

@@ -178,7 +178,7 @@ export class SignInPage {
       if (this.#identity.isOpenMode) return texts.account.openHint;
       return this.#identity.mayRegister ? texts.account.registerHint : texts.account.linkHint;
     }
-    const name = account.name ? `${account.name} #${account.number}` : `#${account.number}`;
+    const name = account.name || `#${account.number}`;
     const words = texts.account.signedInAs({ name });
     if (account.for_bidding) return `${words} ${texts.account.forBidding}`;
     return this.#replacesPage ? `${words} ${texts.account.noRight}` : words;

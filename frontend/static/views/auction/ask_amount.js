@@ -6,7 +6,7 @@ import { choiceButtons } from '../../parts/amount_field.js';
 import { confirm, opened } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
 import { guarded } from '../../parts/press_guard.js';
-import { nextBids } from '../../state/next_bids.js';
+import { nextBid } from '../../state/next_bids.js';
 import { texts } from '../../texts/texts.js';
 
 // For a text with two meanings. question and choices: the problem and the choices of readAmount().
@@ -41,7 +41,7 @@ export function confirmPurchase(price, currency, cost) {
 // Resolves with true if the amount is near the lot's next bid, or if the user wants to bid it.
 export async function confirmIfFarAbove(amount, auction) {
   const { currency } = auction;
-  const [next = Infinity] = nextBids(auction, 1);
+  const next = nextBid(auction) ?? Infinity;
   if (amount < FAR_ABOVE * next) return true;
   return confirmBid(amount, currency,
     texts.bid.farAbove({ next: formatMoneyBriefly(next, currency) }));

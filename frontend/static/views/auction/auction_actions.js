@@ -4,7 +4,7 @@
 import { findBidder } from '../../connection/paddles.js';
 import { RequestError } from '../../connection/requests.js';
 import { buyNow, changeAuction } from '../../connection/writes.js';
-import { formatMoney, formatMoneyBriefly } from '../../format/locale.js';
+import { formatMoneyBriefly, formatPrice } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN } from '../../limits.js';
 import { ConfirmedAction } from '../../parts/confirmed_action.js';
@@ -132,5 +132,5 @@ function closingResult(auction) {
   const leader = shortened(displayName(auction.highest_bidder, auction.sale_id), TEXT_SHOWN);
   return auction.rules?.reserve_met === false ? texts.actions.closeReserve({ leader })
     : texts.actions.closeSold(
-      { leader, price: formatMoney(auction.current_bid, auction.currency) });
+      { leader, price: formatPrice(auction.current_bid, auction.currency) });
 }

@@ -1,6 +1,6 @@
 // A lot in the list: a link with the image, the number, the name, the price and the time.
 
-import { formatMoney, formatRemaining } from '../../format/locale.js';
+import { formatPrice, formatRemaining } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { SOON_SECONDS, TEXT_SHOWN } from '../../limits.js';
 import { element, newId, setData, setText } from '../../parts/element.js';
@@ -117,7 +117,7 @@ export class AuctionCard {
     const auction = this.#auction;
     const now = this.#model.clock.now();
     const units = auction.units > 1 ? `${auction.units} × ` : '';
-    const price = units + formatMoney(priceOf(auction, now), auction.currency);
+    const price = units + formatPrice(priceOf(auction, now), auction.currency);
     setText(this.#price, price);
     setData(this.#price, 'long', String(price.length > LONG_PRICE));
     const remaining = auction.closing_time - now;

@@ -1,7 +1,7 @@
 // Price and time on the page of a lot.
 
 import {
-  formatMoney, formatRemaining, formatSpan, formatTime, formatWhole,
+  formatPrice, formatRemaining, formatSpan, formatTime, formatWhole,
 } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { EXTENDED_SHOWN_SECONDS, SOON_SECONDS, TEXT_SHOWN } from '../../limits.js';
@@ -39,7 +39,7 @@ export class AuctionPrice {
     setText(this.#leaderName, name === undefined ? ''
       : shortened(displayName(name, auction.sale_id), TEXT_SHOWN));
     setText(this.#count, count ? ` · ${countOfBids(count)}` : '');
-    setText(this.#price, formatMoney(price, auction.currency));
+    setText(this.#price, formatPrice(price, auction.currency));
     this.tick();
   }
 
@@ -48,7 +48,7 @@ export class AuctionPrice {
     const auction = this.#auction;
     if (!auction?.rules?.dutch || !isOpen(auction)) return;
     const { price } = fallenPrice(auction, this.#clock.now());
-    setText(this.#price, formatMoney(price, auction.currency));
+    setText(this.#price, formatPrice(price, auction.currency));
   }
 }
 
@@ -57,7 +57,7 @@ function factsOf(auction) {
   const count = countedBids(auction);
   if (!isOpen(auction)) return resultOf(auction);
   if (rules?.dutch) {
-    const floor = formatMoney(rules.dutch.floor, auction.currency);
+    const floor = formatPrice(rules.dutch.floor, auction.currency);
     return { label: texts.lot.priceNow, price: start, before: texts.lot.fallsTo({ floor }) };
   }
   if (isSealed(auction)) {

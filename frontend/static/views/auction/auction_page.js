@@ -1,4 +1,4 @@
-// The page of one lot: images, the box for bids, description, bids, price chart, rules and proof.
+// The page of one lot: images, the box for bids, description, bids, rules and proof.
 
 import { BidList } from '../../connection/bid_list.js';
 import { auctionPath } from '../../connection/writes.js';
@@ -11,6 +11,7 @@ import { notesOf, worthOf } from '../../parts/lot_notes.js';
 import { hashOf } from '../../parts/router.js';
 import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
 import { ShareLink } from '../../parts/share_link.js';
+import { standingWordOf } from '../../parts/standing.js';
 import { StandingStrip } from '../../parts/standing_strip.js';
 import { WatchButton } from '../../parts/watch_button.js';
 import { isOpen } from '../../state/auction.js';
@@ -116,7 +117,7 @@ class Parts {
   #notes = element('p', { className: 'lot-note data' });
   #watch;
   #standing;
-  #outbid = element('strong', { className: 'bar-outbid', textContent: texts.lot.outbid });
+  #barStanding = element('strong', { className: 'badge bar-standing' });
   #price;
   #time;
   #bidForm;
@@ -141,13 +142,12 @@ class Parts {
     this.#watch = new WatchButton(model);
     this.#standing = new StandingStrip(model.standings);
     this.#price = new AuctionPrice(model.clock);
-    this.#price.root.prepend(this.#outbid);
     this.#time = new AuctionTime(model.clock);
     this.#bidForm = new BidForm(id, model);
     this.#actions = new AuctionActions(id, model);
     this.#selling = new LotActions(model);
     this.#bids = new BidList(model.store, id, requestDraw);
-    this.#bidsPanel = new BidsPanel(this.#bids, model.clock, requestDraw);
+    this.#bidsPanel = new BidsPanel(this.#bids, requestDraw);
     const link = (href, textContent, more = {}) => element('a', { href, textContent, ...more });
     this.#proof = link(`${auctionPath(id)}/proof`, texts.lot.proof, {
       download: `proof-${id}.jsonl`,
@@ -155,14 +155,14 @@ class Parts {
     this.#receipts = link(hashOf(['mine', 'bids'], { auction: id }), texts.lot.receipts);
     // Fixed to the lower edge of phones.
     this.#bar = element('div', { className: 'bid-bar' },
-      this.#price.root, this.#time.root, this.#bidForm.main, this.#bidForm.cost);
+      this.#price.root, this.#barStanding, this.#time.root, this.#bidForm.main, this.#bidForm.cost);
     const title = element('h3', { className: 'visually-hidden', textContent: texts.bid.section });
     this.#sale = element('section', { className: 'sale' }, title,
       this.#standing.root, this.#bar, this.#bidForm.root, this.#actions.buy, this.#seller.root,
       this.#selling.root, this.#actions.root);
     this.#details = element('div', { className: 'lot-details' },
-      this.#description, this.#corrections.root, this.#bidsPanel.root,
-      element('div', {}, this.#rules.root, fold(texts.lot.more,
+      this.#description, this.#corrections.root,
+      element('div', {}, this.#bidsPanel.root, this.#rules.root, fold(texts.lot.more,
         element('p', { textContent: texts.lot.proofWords }),
         element('p', { className: 'proof-links' }, this.#proof, this.#receipts,
           link('#/verify', texts.lot.verify),
@@ -202,11 +202,12 @@ class Parts {
     const fees = feesOf(auction, this.#model.sales);
     this.#standing.draw(auction, this.#highestOffer(auction), fees,
       this.#model.identity.consentIn(auction.sale_id) !== undefined);
-    this.#outbid.hidden = this.#model.standings.of(auction) !== 'outbid';
+    const standing = this.#model.standings.of(auction);
+    setData(this.#barStanding, 'standing', standing ?? '');
+    setText(this.#barStanding, standing === null ? '' : standingWordOf(standing, auction));
     this.#price.draw(auction);
     this.#time.draw(auction);
     this.#bidForm.draw(auction);
-    setData(document.body, 'cost', String(this.#bidForm.cost.textContent !== ''));
     this.#seller.draw(auction, this.#model.identity);
     this.#rules.draw(auction, fees);
     this.#corrections.draw(auction, changes.all || changes.people);
@@ -235,11 +236,9 @@ class Parts {
     this.#price.tick();
     this.#time.tick();
     this.#bidForm.tick();
-    this.#bidsPanel.tick();
   }
 
   close() {
     this.#bids.close();
-    this.#bidsPanel.close();
   }
 }

@@ -1,5 +1,5 @@
-// Bidding on one lot: buttons with the next amounts, and a form for another amount. Each button
-// names the amount that it sends.
+// Bidding on one lot: a button with the next amount, and a form for a maximum or another amount.
+// Each button names the amount that it sends.
 
 import { describeBidder, findBidder } from '../../connection/paddles.js';
 import { onceReconnected } from '../../connection/reconnects.js';
@@ -8,9 +8,8 @@ import { updateIdentity } from '../../connection/session.js';
 import { formatForField, readAmount } from '../../format/amounts.js';
 import { formatFullTime, formatMoneyBriefly } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
-import {
-  APPROVAL_POLL_MS, DOUBLE_PRESS_MS, NEXT_BIDS_SHOWN, TEXT_SHOWN,
-} from '../../limits.js';
+import { APPROVAL_POLL_MS, DOUBLE_PRESS_MS, TEXT_SHOWN } from '../../limits.js';
+import { button } from '../../parts/button.js';
 import { admissionWords, CardLink } from '../../parts/card_words.js';
 import { element, newId, setText } from '../../parts/element.js';
 import { costWords } from '../../parts/fee_words.js';
@@ -19,12 +18,11 @@ import { unitWords } from '../../parts/live_words.js';
 import { guarded, PressGuard } from '../../parts/press_guard.js';
 import { hashOf } from '../../parts/router.js';
 import { saleStateOf } from '../../parts/sale_words.js';
-import { standingWordOf } from '../../parts/standing.js';
 import { displayName } from '../../state/account_names.js';
 import { isOpen, voidedAt } from '../../state/auction.js';
 import { amountDue, feesOf } from '../../state/fees.js';
 import { isAfterHammer, isLive } from '../../state/live.js';
-import { nextBids } from '../../state/next_bids.js';
+import { nextBid } from '../../state/next_bids.js';
 import { highestOffer } from '../../state/receipts.js';
 import { fallenPrice, isPaused, isScheduled, isSealed, isSeller } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
@@ -36,15 +34,16 @@ export class BidForm {
   #auctionId;
   #model;
   #auction = null;
-  #next = Array.from({ length: NEXT_BIDS_SHOWN }, (_, i) => new NextBid(i === 0,
-    (amount) => this.#press(amount), (amount) => this.#showChanged(amount)));
+  #next = button('', () => this.#press(this.#offered), 'button button-primary');
+  #guard = new PressGuard(this.#next, { onChanged: () => this.#showChanged(this.#offered) });
+  #offered = null; // the amount on that button
   #signIn = element('a', {
     className: 'button button-primary', textContent: texts.bid.signIn,
   });
   #cardLink;
-  #leading = element('strong', { className: 'bid-leading' });
   #live = element('a', { className: 'button' });
-  #other = element('button', { className: 'button', type: 'button' });
+  #other = button('', () => this.#openForm(true), 'button bid-other');
+  #cancel = button(texts.shell.cancel, () => this.#openForm(false), 'button button-quiet');
   #form;
   #guest = element('input', {
     name: 'guest', autocomplete: 'off', maxLength: 255, placeholder: texts.bid.guest,
@@ -66,8 +65,6 @@ export class BidForm {
   #isSending = false;
   // The amount of the main button with its fees. It belongs beside that button.
   cost = element('p', { className: 'bid-cost' });
-  // The same for the buttons with higher amounts, which also bid with one press.
-  #choiceCosts = element('p', { className: 'choice-costs' });
 
   constructor(auctionId, model) {
     this.#auctionId = auctionId;
@@ -79,31 +76,24 @@ export class BidForm {
     this.#label.htmlFor = id;
     this.cost.id = `${id}-cost`;
     this.#typedCost.id = `${id}-typed`;
-    this.#next[0].root.setAttribute('aria-describedby', this.cost.id);
+    this.#next.setAttribute('aria-describedby', this.cost.id);
     this.#hint.id = `${id}-hint`;
     this.#status.id = `${id}-status`;
     this.#amount.setAttribute('aria-describedby',
       `${this.#typedCost.id} ${this.#hint.id} ${this.#status.id}`);
     this.#guest.setAttribute('aria-label', texts.bid.guestLabel);
     this.#form = element('form', { className: 'bid-form', noValidate: true },
-      this.#guest, this.#label, this.#amount, this.#submit);
-    // The button for the lowest valid bid, for the most prominent place.
-    this.main = element('div', { className: 'bid-main' }, this.#next[0].root, this.#signIn,
-      this.#cardLink.root, this.#leading, this.#live);
+      this.#guest, this.#label, this.#amount, this.#submit, this.#cancel);
+    // The ways to bid, for the most prominent place.
+    this.main = element('div', { className: 'bid-main' },
+      this.#other, this.#next, this.#signIn, this.#cardLink.root, this.#live);
     this.root = element('div', { className: 'bid-box' },
-      element('div', { className: 'bid-choices' },
-        ...this.#next.slice(1).map(({ root }) => root), this.#other),
-      this.#choiceCosts, this.#form, this.#typedCost, this.#hint, this.#status);
+      this.#form, this.#typedCost, this.#hint, this.#status);
     this.#listen();
   }
 
   #listen() {
     this.#guest.addEventListener('input', () => this.#findPaddle());
-    this.#other.addEventListener('click', () => {
-      this.#isFormOpen = true;
-      this.#setResult(null);
-      this.#amount.focus();
-    });
     this.#form.addEventListener('submit', (event) => {
       event.preventDefault();
       this.#readAndPress();
@@ -120,6 +110,13 @@ export class BidForm {
     });
   }
 
+  #openForm(isOpened) {
+    this.#isFormOpen = isOpened;
+    this.#amount.value = '';
+    this.#setResult(null);
+    (isOpened ? this.#amount : this.#other).focus();
+  }
+
   // The number of accepted bids since the page was opened.
   accepted = 0;
 
@@ -130,27 +127,25 @@ export class BidForm {
     const mayBid = open && identity.mayBid && !isScheduled(auction) && !isPaused(auction);
     const forGuests = mayBid && identity.isAtDesk;
     const own = mayBid && !this.#sellsToItself && !this.#awaitsApproval;
-    const amounts = own && !this.#leads ? this.#nextAmounts() : [];
-    this.#next.forEach((button, i) => button.draw(amounts[i] ?? null, auction));
+    this.#drawNext(own && !this.#leads ? this.#nextAmount() : null);
     // Auditors have an account, but it cannot bid.
     this.#signIn.hidden = !open || identity.mayBid || identity.account !== null;
     this.#cardLink.draw(open || isScheduled(auction) ? this.#sale : null,
       { onlyIfNeeded: true, lot: auction.id });
-    this.#leading.hidden = !own || !this.#leads;
-    setText(this.#leading, standingWordOf('leading', auction));
     const isFixed = Boolean(auction.rules?.dutch);
     const isTypedOnly = isSealed(auction) || isLive(auction);
     const showsForm = !isFixed && (forGuests || (own && (this.#isFormOpen || isTypedOnly)));
     this.#other.hidden = isFixed || !own || showsForm;
-    this.#other.parentElement.hidden = this.#other.hidden && amounts.length < 2;
+    this.#cancel.hidden = !showsForm || forGuests || isTypedOnly;
+    this.root.classList.toggle('is-opened', !this.#cancel.hidden);
     this.#guest.hidden = !forGuests;
     this.#form.hidden = !showsForm;
     // One button is filled. The desk always has the form, and it counts once something is typed.
     const isTyped = this.#guestText !== '' || this.#amount.value !== '';
-    const isFormFirst = showsForm && (!forGuests || isTyped || amounts.length === 0);
+    const isFormFirst = showsForm && (!forGuests || isTyped || this.#offered === null);
     this.#submit.classList.toggle('button-primary', isFormFirst);
-    this.#next[0].root.classList.toggle('button-primary', !isFormFirst);
-    this.#drawLive(auction);
+    this.#next.classList.toggle('button-primary', !isFormFirst);
+    this.#drawLive(auction, own && this.#leads);
     this.#drawWords(auction);
     this.#drawCosts(auction);
     this.#showStatus();
@@ -173,11 +168,24 @@ export class BidForm {
     if (this.#auction?.rules?.dutch && isOpen(this.#auction)) this.draw(this.#auction);
   }
 
+  // amount: null for no button.
+  #drawNext(amount) {
+    this.#next.hidden = amount === null;
+    if (amount === this.#offered) return;
+    const { rules, currency } = this.#auction;
+    this.#guard.setOffer(rules?.dutch ? null : amount); // a Dutch price only falls
+    this.#offered = amount;
+    if (amount === null) return;
+    const written = formatMoneyBriefly(amount, currency);
+    setText(this.#next, rules?.dutch ? texts.bid.buyFor({ price: written })
+      : texts.bid.bidAmount({ amount: written }));
+  }
+
   // This form takes maximums. Bids at the ask need the page that follows the block.
-  #drawLive(auction) {
+  #drawLive(auction, leads) {
     const isOnBlock = auction.live?.stage === 'ON_BLOCK';
     this.#live.hidden = !isLive(auction) || !isOpen(auction) || !this.#signIn.hidden
-      || !this.#leading.hidden || !this.#cardLink.root.hidden;
+      || leads || !this.#cardLink.root.hidden;
     this.#live.href = hashOf(['sales', auction.sale_id, 'live']);
     this.#live.classList.toggle('button-primary', isOnBlock);
     if (isOnBlock) this.#submit.classList.remove('button-primary');
@@ -186,7 +194,7 @@ export class BidForm {
 
   #drawWords({ rules, currency }) {
     const takesMost = Boolean(rules?.proxy);
-    let other = texts.bid.other;
+    let other = takesMost ? texts.bid.setMost : texts.bid.other;
     if (this.#leads) other = takesMost ? texts.bid.raiseMost : texts.bid.raise;
     setText(this.#other, other);
     setText(this.#label, takesMost ? texts.bid.most : texts.bid.amount);
@@ -200,11 +208,9 @@ export class BidForm {
   #drawCosts(auction) {
     const { current_bid: price, currency } = auction;
     const typed = this.#form.hidden ? undefined : this.#readAmount().amount;
-    const next = this.#leads ? price : this.#nextAmounts()[0] ?? price;
+    const next = this.#leads ? price : this.#nextAmount() ?? price;
     const hasButton = isOpen(auction) && !isLive(auction);
     setText(this.cost, hasButton ? this.#costOf(next, currency) ?? '' : '');
-    setText(this.#choiceCosts, this.#next.slice(1).flatMap(({ amount }) => (
-      amount === null ? [] : this.#costOf(amount, currency) ?? [])).join('\n'));
     setText(this.#typedCost, this.#costOf(typed, currency) ?? '');
   }
 
@@ -230,11 +236,11 @@ export class BidForm {
       && this.#model.identity.is(this.#auction.highest_bidder);
   }
 
-  #nextAmounts() {
+  #nextAmount() {
     const auction = this.#auction;
-    if (isSealed(auction) || isLive(auction)) return [];
-    return auction.rules?.dutch ? [fallenPrice(auction, this.#model.clock.now()).price]
-      : nextBids(auction, NEXT_BIDS_SHOWN);
+    if (isSealed(auction) || isLive(auction)) return null;
+    return auction.rules?.dutch ? fallenPrice(auction, this.#model.clock.now()).price
+      : nextBid(auction);
   }
 
   #showStatus() {
@@ -448,34 +454,4 @@ export class BidForm {
 
 function refused(words) {
   return () => ({ words, outcome: 'refused' });
-}
-
-// A button with one of the next amounts.
-class NextBid {
-  #isMain;
-  #guard;
-  amount = null;
-
-  constructor(isMain, onPress, onChanged) {
-    this.#isMain = isMain;
-    this.root = element('button', {
-      className: `button ${isMain ? 'button-primary' : ''}`, type: 'button', hidden: true,
-    });
-    this.root.addEventListener('click', () => onPress(this.amount));
-    this.#guard = new PressGuard(this.root, { onChanged: () => onChanged(this.amount) });
-  }
-
-  // amount: null for no button.
-  draw(amount, { rules, currency }) {
-    if (amount === this.amount) return;
-    this.#guard.setOffer(rules?.dutch ? null : amount); // a Dutch price only falls
-    this.amount = amount;
-    this.root.hidden = amount === null;
-    if (amount === null) return;
-    const written = formatMoneyBriefly(amount, currency);
-    const words = rules?.dutch ? texts.bid.buyFor({ price: written })
-      : texts.bid.bidAmount({ amount: written });
-    setText(this.root, this.#isMain ? words : written);
-    this.root.setAttribute('aria-label', words);
-  }
 }

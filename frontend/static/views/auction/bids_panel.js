@@ -1,10 +1,10 @@
-// All bids of a lot, and the chart of its price. Automatic bids are folded, except the one that
-// made the current price.
+// All bids of a lot. Automatic bids are folded, except the one that made the current price.
 
-import { formatMoney } from '../../format/locale.js';
+import { formatPrice } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN } from '../../limits.js';
 import { element, setText, timeElement } from '../../parts/element.js';
+import { fold } from '../../parts/fold.js';
 import { VirtualList } from '../../parts/virtual_list.js';
 import { displayName } from '../../state/account_names.js';
 import { countedBids, isOpen } from '../../state/auction.js';
@@ -12,7 +12,6 @@ import { isSealed } from '../../state/rules.js';
 import { voidedBids } from '../../state/voided_bids.js';
 import { texts } from '../../texts/texts.js';
 import { countOfBids } from './auction_facts.js';
-import { PriceChart } from './price_chart.js';
 
 export class BidsPanel {
   #list;
@@ -25,15 +24,13 @@ export class BidsPanel {
     className: 'button button-quiet', type: 'button', hidden: true,
   });
   #rows = new VirtualList(texts.lot.bidsTitle, bidRow);
-  #chart;
 
   // list: a BidList.
-  constructor(list, clock, requestDraw) {
+  constructor(list, requestDraw) {
     this.#list = list;
-    this.#chart = new PriceChart(clock);
-    this.root = element('section', { className: 'panel bids' },
-      element('div', { className: 'bids-head' }, this.#title, this.#fold),
-      this.#none, this.#rows.root, this.#chart.root);
+    this.root = fold(this.#title, this.#none, this.#rows.root, this.#fold);
+    this.root.classList.add('bids');
+    this.root.open = matchMedia('(min-width: 60rem)').matches;
     this.#fold.addEventListener('click', () => {
       this.#showsAutomatic = !this.#showsAutomatic;
       this.#drawRows();
@@ -53,9 +50,6 @@ export class BidsPanel {
     if (!loaded || (bids.length === this.#drawnBids && !hasChanged)) return;
     this.#drawnBids = bids.length;
     this.#drawRows();
-    // A Dutch auction has a single bid.
-    this.#chart.root.hidden = bids.length < 2 || isSealed(auction) || Boolean(auction.rules?.dutch);
-    if (!this.#chart.root.hidden) this.#chart.draw(auction, bids);
   }
 
   #drawRows() {
@@ -77,14 +71,6 @@ export class BidsPanel {
         ...bid, currency, saleId, isVoiding: voidings.has(bid), isVoided: voided.has(bid),
       })).reverse());
   }
-
-  tick() {
-    this.#chart.tick();
-  }
-
-  close() {
-    this.#chart.close();
-  }
 }
 
 function bidRow(bid) {
@@ -95,7 +81,7 @@ function bidRow(bid) {
 }
 
 function amountCell({ amount, currency, retracted_by: retractedBy, isVoided }) {
-  const money = formatMoney(amount, currency);
+  const money = formatPrice(amount, currency);
   const mark = (textContent) => element('span', { className: 'bid-mark', textContent });
   if (isVoided) return [mark(texts.lot.bidVoided), element('s', {}, money)];
   return retractedBy === '' ? [money] : [mark(texts.lot.newPrice), money];

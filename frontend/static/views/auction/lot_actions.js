@@ -34,7 +34,9 @@ export class LotActions {
     this.#corrections?.draw(auction);
     this.#edit.hidden = !isOwn || !isEditable(auction);
     this.#again.hidden = !isOwn || isOpen(auction);
-    this.#edit.href = hashOf(['sell'], { edit: auction.id });
+    this.#edit.href = isOperator && auction.sale_id
+      ? hashOf(['operators', 'sales', auction.sale_id, 'lots'], { lot: auction.id })
+      : hashOf(['sell'], { edit: auction.id });
     this.#again.href = hashOf(['sell'], { again: auction.id });
     this.root.hidden = this.#edit.hidden && this.#again.hidden && !corrects;
   }

@@ -1,6 +1,6 @@
 // The rules of a lot in sentences.
 
-import { formatFullTime, formatMoney, formatSpan } from '../../format/locale.js';
+import { formatFullTime, formatPrice, formatSpan } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { SOFT_CLOSE_MAX_TIMES, TEXT_SHOWN } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
@@ -35,7 +35,7 @@ export class RulesPanel {
 
 function newsOf(auction) {
   const { rules, currency, sale_id: saleId } = auction;
-  if (rules.outcome) return [outcomeOf(rules, (amount) => formatMoney(amount, currency), saleId)];
+  if (rules.outcome) return [outcomeOf(rules, (amount) => formatPrice(amount, currency), saleId)];
   if (!isOpen(auction)) return [];
   const opens = isScheduled(auction) && rules.opens_at > 0;
   return [opens && texts.rules.opens({ time: formatFullTime(rules.opens_at) }),
@@ -46,7 +46,7 @@ function newsOf(auction) {
 function sentencesOf(auction) {
   const { rules } = auction;
   const open = isOpen(auction);
-  const money = (amount) => formatMoney(amount, auction.currency);
+  const money = (amount) => formatPrice(amount, auction.currency);
   const sentences = [];
   const add = (condition, make) => { if (condition) sentences.push(make()); };
 
@@ -133,7 +133,7 @@ function resultSoFar(auction) {
   if (rules.dutch) return texts.seller.dutch;
   if (!hasBids(auction)) return texts.seller.noBids;
   const leader = nameOf(auction.highest_bidder, auction.sale_id);
-  const price = formatMoney(auction.current_bid, auction.currency);
+  const price = formatPrice(auction.current_bid, auction.currency);
   return (rules.reserve_met === false ? texts.seller.reserve : texts.seller.leads)({
     leader, price,
   });

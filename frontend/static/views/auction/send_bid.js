@@ -4,7 +4,7 @@
 import { assertRequestError } from '../../connection/requests.js';
 import { updateIdentitySoon } from '../../connection/session.js';
 import { placeBid } from '../../connection/writes.js';
-import { formatMoney, formatMoneyBriefly } from '../../format/locale.js';
+import { formatMoneyBriefly, formatPrice } from '../../format/locale.js';
 import { withReserve } from '../../parts/standing_strip.js';
 import { displayName } from '../../state/account_names.js';
 import { isOpen, voidedAt, winnerOf } from '../../state/auction.js';
@@ -117,7 +117,7 @@ function overLimit(error, { bidder }, identity, auction) {
   if (!identity.is(bidder)) return refused(
     texts.bid.overLimit({ name: displayName(bidder, auction.sale_id) }));
   const left = error.answer?.left ?? identity.leftFor(auction);
-  return refused(left > 0 ? texts.bid.overOwnLimit({ left: formatMoney(left, auction.currency) })
+  return refused(left > 0 ? texts.bid.overOwnLimit({ left: formatPrice(left, auction.currency) })
     : texts.errors.overLimit);
 }
 

@@ -1,6 +1,6 @@
 // Issues and replaces the documents of buyers and consignors, after warning of missing details.
 
-import { read } from '../../connection/requests.js';
+import { orNull, read } from '../../connection/requests.js';
 import { changePaper } from '../../connection/staff_requests.js';
 import { salePath, write } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
@@ -118,6 +118,16 @@ export function askForGiversName({ paper }) {
 }
 
 /**
+ * Resolves with a sentence about the house's details that a sale's documents would lack, if any.
+ * @param {string} saleId
+ */
+export async function readLacks(saleId) {
+  /** @type {{report: Api.Report} | null} only its sums are needed */
+  const answer = await orNull(read(`${salePath(saleId)}/report?limit=1`));
+  return answer === null ? [] : lacking(answer.report);
+}
+
+/**
  * Resolves with the result in words, which are empty if the user cancels.
  * @param {string} saleId
  * @param {'invoices' | 'statements'} list
@@ -126,12 +136,10 @@ export function askForGiversName({ paper }) {
  */
 export async function askToIssueAll(saleId, list, title, parties) {
   const path = salePath(saleId);
-  /** @type {{report: Api.Report}} */
-  const { report } = await read(`${path}/report?limit=1`); // only its sums are needed
   /** @type {Api.Issued | null} */
   const answer = await askAndSend({
     title: `${title}?`, action: texts.checkout.issue,
-    content: [...lacking(report), texts.checkout.issueHint],
+    content: [...await readLacks(saleId), texts.checkout.issueHint],
     send: (_, onRetry) => changePaper('POST', `${path}/${list}/issue`, {}, onRetry),
   });
   if (answer === null) return '';

@@ -42,9 +42,9 @@ export class MethodChoice {
       const caption = element('span', {}, words[value]);
       return { value, radio, label: element('label', {}, radio, caption) };
     });
-    this.root = element('div',
-      { className: 'method-choice', role: 'group', ariaLabel: texts.checkout.method },
-      ...this.#choices.map(({ label }) => label), this.#other);
+    this.root = element('div', {
+      className: 'button-choice method-choice', role: 'group', ariaLabel: texts.checkout.method,
+    }, ...this.#choices.map(({ label }) => label), this.#other);
     this.root.addEventListener('input', () => {
       this.#isChosen = true;
       setText(this.problem, '');

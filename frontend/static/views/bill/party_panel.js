@@ -10,6 +10,7 @@ import { sendLiveAct } from '../../connection/staff_requests.js';
 import { paperPath } from '../../connection/writes.js';
 import { button } from '../../parts/controls.js';
 import { element, replaceKeepingFocus, setText } from '../../parts/element.js';
+import { fold } from '../../parts/fold.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { KeyedList } from '../../parts/keyed_list.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -45,6 +46,7 @@ import { pay, refuseOutdated, settle } from './settling.js';
  * @typedef {object} Kind the differences between buyers and consignors
  * @property {'invoices' | 'statements'} list
  * @property {Api.PaymentMethod[]} methods the usual ones first
+ * @property {{root: HTMLElement}[]} options of what follows a payment
  * @property {(paper: Whole) => (Node | string)[]} notes business that the balance does not show
  * @property {(paper: Whole) => string[]} doubts reasons to ask before the balance is paid out
  * @property {() => boolean} mayPay
@@ -96,12 +98,15 @@ export class PartyPanel {
     this.listener = listener;
     this.form = new PaymentForm(kind, (isJoint) => this.#settle(isJoint));
     this.work = new GuestWork(model, (lot) => this.#finishLot(lot));
+    const options = fold(texts.checkout.afterPayment, ...kind.options.map(({ root }) => root));
+    options.addEventListener('change', () => this.form.draw());
     this.root = element('section', { className: 'party-panel', hidden: true },
       element('div', { className: 'party-head' },
         element('header', {}, this.#name, this.#table), this.work.root, this.#notes),
       element('div', { className: 'party-payment' },
         this.#balance, this.form.root, statusLine(), this.#cardNotes),
-      element('div', { className: 'party-details' }, this.#list, this.#foot, this.#documents));
+      element('div', { className: 'party-details' }, this.#list, this.#foot, this.#documents,
+        options));
     this.#status = new FormStatus(this.root);
     // The next guest's paddle or name goes to the search, unless it is typed into a field.
     this.root.addEventListener('keydown', ({ key, target, ctrlKey, metaKey }) => {
@@ -338,7 +343,7 @@ export class PartyPanel {
       : [...kind.lines(paper, path), ...paymentLines(paper, this.#model, undoButton)]);
     replaceKeepingFocus(this.#foot, ...kind.foot(paper, path));
     setText(this.#documents, documentNotes(paper).join('\n'));
-    replaceKeepingFocus(this.more, element('small', {}, texts.checkout.thisBill),
+    replaceKeepingFocus(this.more,
       ...documentButtons(this, paper, isBlank(paper)), ...kind.actions(paper, path));
   }
 }

@@ -7,6 +7,7 @@ import { opened } from '../../parts/confirmation.js';
 import { button, check } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
+import { saleHash } from '../frame/page_sale.js';
 import { moneyOf, partyWords, paymentsTable } from '../settlement/bill_tables.js';
 import { giftReceiptsOf, showGiftReceipts } from '../settlement/gift_receipt.js';
 import { invoicePage, invoicePages, letter, printPapers } from '../settlement/papers.js';
@@ -22,11 +23,24 @@ import { PartyPage } from './party_page.js';
 import {
   askForCardRefund, askForDeposit, askForRefund, refundablePayments,
 } from '../bill/payment_dialogs.js';
-import { reminderButton } from './reminders.js';
+import { OpenBills } from './open_bills.js';
+
+/** @type {Record<string, [string, (invoice: Party & Partial<Api.Invoice>) => boolean]>} */
+const FILTERS = {
+  pay: [texts.checkout.toPay, ({ balance }) => balance > 0],
+  collect: [texts.checkout.toCollect, ({ overview, delivery }) => (
+    Boolean(overview?.uncollected_lots) && delivery?.method !== 'deliver')],
+  send: [texts.checkout.toSend, ({ delivery }) => (
+    delivery?.state === 'needs_postage' || delivery?.state === 'to_send')],
+};
 
 /** @extends {PartyPage<Invoice>} */
 export class BuyersPage extends PartyPage {
   #model;
+  #openBills;
+  #byWinner = element('a', { className: 'button' }, texts.settlement.byWinner);
+  #csv = element('a', { className: 'button', download: 'settlement.csv' }, texts.settlement.csv);
+  #parcels = element('a', { className: 'button' }, texts.parcels.title);
 
   /** @param {Model} model */
   constructor(model) {
@@ -38,7 +52,8 @@ export class BuyersPage extends PartyPage {
       page: 'checkout', list: 'invoices', title: texts.checkout.buyers, party: texts.checkout.buyer,
       none: texts.checkout.noBuyers, issueAll: texts.checkout.issueAll, mayPay: () => true,
       progress: texts.checkout.progress, methods: ['cash', 'card', 'transfer', 'cheque', 'other'],
-      options: [collects, prints], notes: buyerNotes,
+      options: [collects, prints], notes: buyerNotes, filters: FILTERS,
+      describe: (invoices) => this.#describe(/** @type {Api.Invoice[]} */ (invoices)),
       doubts: (invoice) => (invoice.balance < 0 && refundablePayments(invoice).length > 0
         ? [texts.paying.recordsOnly] : []),
       usesOfExcess: (invoice) => {
@@ -75,7 +90,30 @@ export class BuyersPage extends PartyPage {
       actions: (invoice, path) => this.#actions(invoice, path),
     });
     this.#model = model;
-    this.addAction(reminderButton((words) => this.status.show(words, 'done')));
+    this.#openBills = new OpenBills(model, (areOutdated) => {
+      if (areOutdated) this.refresh();
+      this.drawList();
+    });
+    this.list.append(this.#openBills.root);
+    this.files.append(this.#csv, this.#byWinner);
+    this.actions.lastElementChild?.before(this.#parcels);
+  }
+
+  /** @param {Api.Invoice[]} invoices */
+  #describe(invoices) {
+    const id = this.sale?.id ?? null;
+    this.#byWinner.href = saleHash(id, 'settlement');
+    this.#csv.href = `api/settlement?format=csv&sale_id=${id}`;
+    this.#parcels.href = saleHash(id, 'parcels');
+    this.#parcels.hidden = this.panel.shown !== null || !this.sale?.delivery;
+    const steps = this.#openBills.draw(invoices.length === 0 ? null : this.sale, invoices);
+    return (/** @type {Party & Partial<Api.Invoice>} */ { bidder, overview }) => {
+      const { lots = 0, gifts = 0 } = overview ?? {};
+      const { problem, state } = steps.get(bidder) ?? {};
+      const detail = [lots && texts.checkout.lots({ count: lots }),
+        gifts && texts.checkout.gifts({ count: gifts }), problem].filter(Boolean).join(' · ');
+      return { detail, state };
+    };
   }
 
   /**

@@ -28,6 +28,7 @@ export class ConsignorsPage extends PartyPage {
       progress: texts.checkout.progressOfPayouts,
       methods: ['cash', 'transfer', 'cheque', 'card', 'other'],
       options: [prints], pages, notes: consignorNotes, doubts: payoutDoubts,
+      filters: { pay: [texts.checkout.toPayOut, ({ balance }) => balance !== 0] },
       usesOfExcess: () => [],
       finish: async ([{ paper: statement, path }], _, onRetry) => {
         if (!prints.control.checked) return;

@@ -11,6 +11,7 @@ import { button, textInput } from '../../parts/controls.js';
 import { element, replaceKeepingFocus, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { ListFilter } from '../../parts/list_filter.js';
 import { Menu } from '../../parts/menu.js';
 import { replaceHash } from '../../parts/router.js';
 import { findPeople, isSureMatch, labelOf, resembling } from '../../state/people.js';
@@ -33,7 +34,14 @@ import { askIfMeant, confirmedGuests } from '../guest_fields/guest_field.js';
  * @property {string} none the words for an empty list
  * @property {string} issueAll the words of that button
  * @property {(values: {paid: string, all: number, amount: string}) => string} progress
- * @property {{root: HTMLElement}[]} options of what follows a payment
+ * @property {Record<string, [string, (party: Party) => boolean]>} filters of the list, without
+ *   the one for all parties. The list begins with the first one, unless it would be empty.
+ * @property {(parties: Party[]) => (party: Party) => Remark} [describe] is called for each drawing
+ */
+/**
+ * @typedef {object} Remark about a party in the list
+ * @property {string} detail
+ * @property {[string, string]} [state] its words and class
  */
 
 /** @param {Party} party */
@@ -48,19 +56,24 @@ export class PartyPage {
   /** @type {CheckoutFrame<Party[]>} */
   #frame;
   #search;
-  #list = element('div', { className: 'party-list' });
+  #filter;
+  #rows = element('div');
   #progress = button('', () => this.#showAll(), 'text-button');
-  #forAll;
-  #ofSale = element('div', { className: 'menu-group' },
-    element('small', {}, texts.checkout.wholeSale));
+  #more;
+  #files;
   #said = element('div', { className: 'party-status' }, statusLine());
   /** @type {Party[] | null} without their lines; null until they are read */
   #parties = null;
   #opened = 0;
+  #wantedFilter = ''; // of the address
   /** @type {Api.Work[] | undefined} of the whole sale */
   #work;
 
   status = new FormStatus(this.#said);
+  /** The list, and what a subclass puts beside it. */
+  list = element('div', { className: 'bill-list' });
+  /** The entries of the menu for all parties. */
+  files = element('div', { className: 'menu-group' });
 
   /**
    * @param {Model} model
@@ -87,23 +100,30 @@ export class PartyPage {
     });
     const form = element('form', { className: 'party-search', noValidate: true },
       this.#search.root, this.#said);
-    form.addEventListener('input', () => this.#drawList());
+    form.addEventListener('input', () => this.drawList());
     form.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();
       if (this.#search.value.trim() !== '') this.#open(() => this.#wanted());
     });
     this.#frame.body.className = 'parties';
-    this.#frame.body.append(form, this.panel.root, this.#list);
+    this.#filter = new ListFilter({ ...kind.filters, all: [texts.checkout.all, () => true] },
+      () => this.drawList());
+    this.list.append(element('div', { className: 'party-list' }, this.#filter.root, this.#rows));
+    this.#frame.body.append(form, this.panel.root, this.list);
     this.root = this.#frame.root;
     this.root.classList.replace('sheet', 'party-page');
-    this.#forAll = [button(kind.issueAll, () => this.#issueAll()),
-      button(texts.settlement.printAll, () => this.#printAll())];
-    this.#ofSale.append(...this.#forAll);
-    const options = element('div', { className: 'menu-group' },
-      element('small', {}, texts.checkout.afterPayment), ...kind.options.map(({ root }) => root));
-    options.addEventListener('change', () => this.panel.form.draw());
-    this.actions = element('div', { className: 'page-actions' }, this.#progress,
-      new Menu(texts.overview.more, [this.panel.more, options, this.#ofSale]).root);
+    this.files.append(button(kind.issueAll, () => this.#issueAll()),
+      button(texts.settlement.printAll, () => this.#printAll()));
+    this.#more = new Menu(texts.overview.more, [this.panel.more]).root;
+    this.#files = new Menu(texts.checkout.printOrDownload, [this.files]).root;
+    this.actions = element('div', { className: 'page-actions' },
+      this.#progress, this.#more, this.#files);
+  }
+
+  get sale() { return this.#frame.sale; }
+
+  refresh() {
+    this.#frame.refresh();
   }
 
   /** The path of the list. */
@@ -114,6 +134,7 @@ export class PartyPage {
     // Deferred, since the heading of a new view receives the focus first.
     queueMicrotask(() => this.#goToSearch());
     this.#frame.open(address);
+    this.#wantedFilter = address.query.get('show') ?? '';
     const party = address.query.get('party');
     if (party === null || address.saleId === null) return;
     replaceHash(saleHash(address.saleId, this.#kind.page));
@@ -130,16 +151,17 @@ export class PartyPage {
     this.#work = entries;
   }
 
-  /** @param {HTMLElement} action a button for all parties */
-  addAction(action) {
-    this.#ofSale.append(action);
-  }
-
   /** @param {Party[] | null} parties null when the sale changes */
   #take(parties) {
     // After a reload the search is hidden until the sale is known.
     const isIdle = document.activeElement?.matches('body, h2');
-    if (this.#parties === null && parties !== null && isIdle) this.#goToSearch();
+    if (this.#parties === null && parties !== null) {
+      if (isIdle) this.#goToSearch();
+      const { filters } = this.#kind;
+      const [[first, [, fits]]] = Object.entries(filters);
+      this.#filter.choice.value = Object.hasOwn(filters, this.#wantedFilter) ? this.#wantedFilter
+        : parties.some(fits) ? first : 'all';
+    }
     this.#parties = parties;
     if (parties === null) {
       this.#opened += 1;
@@ -148,7 +170,7 @@ export class PartyPage {
       this.#search.control.value = '';
       this.#search.clear();
     } else this.panel.compareWith(parties);
-    this.#drawList();
+    this.drawList();
   }
 
   get #found() {
@@ -156,15 +178,22 @@ export class PartyPage {
     return (this.#parties ?? []).filter((party) => fits(personOf(party)));
   }
 
-  #drawList() {
+  drawList() {
     const { title, party, none, progress } = this.#kind;
     const all = this.#parties ?? [];
-    const found = this.#found.sort((a, b) => Number(a.balance === 0) - Number(b.balance === 0));
+    const filtered = this.#filter.apply(all);
+    const isSearching = this.#search.value !== '';
+    const found = (isSearching ? this.#found : filtered)
+      .sort((a, b) => Math.abs(b.balance) - Math.abs(a.balance));
+    const remarkOn = this.#kind.describe?.(all);
     const rows = found.slice(0, BUYERS_SHOWN).map((one) => {
       const link = button(partyWords(one), () => this.#open(async () => one.bidder),
         'link-button data');
       link.name = `party-${one.bidder}`;
-      return [link, moneyOf(one.balance, one.currency)];
+      const { detail = '', state: [words, className] = [] } = remarkOn?.(one) ?? {};
+      return [element('div', { className: 'party-row' },
+        element('div', {}, link, element('small', { className: 'data' }, detail)),
+        words ? element('span', { className }, words) : ''), moneyOf(one.balance, one.currency)];
     });
     let note = this.#parties?.length === 0 ? none : '';
     if (found.length > rows.length) {
@@ -173,14 +202,18 @@ export class PartyPage {
       });
     }
     const open = all.filter(({ balance }) => balance > 0);
-    for (const control of [this.#progress, ...this.#forAll]) control.hidden = all.length === 0;
+    this.#progress.hidden = all.length === 0;
+    this.#filter.root.hidden = all.length === 0 || isSearching;
+    this.#more.hidden = this.panel.shown === null;
+    this.#files.hidden = all.length === 0 || this.panel.shown !== null;
     setText(this.#progress, all.length === 0 ? '' : progress({
       paid: formatWhole(all.length - open.length), all: all.length,
       amount: formatMoneyBriefly(open.reduce((sum, one) => amountLess(sum, -one.balance), 0),
         all[0].currency),
     }));
-    this.#list.hidden = this.panel.shown !== null && this.#search.value === '';
-    replaceKeepingFocus(this.#list,
+    this.list.hidden = this.panel.shown !== null && !isSearching;
+    this.list.classList.toggle('is-searching', isSearching);
+    replaceKeepingFocus(this.#rows,
       rows.length === 0 ? '' : billTable(title, [party, texts.invoice.balance], rows),
       element('p', { className: 'empty', textContent: note }));
   }
@@ -252,14 +285,14 @@ export class PartyPage {
       this.#search.showProblem(error.status === 404 ? texts.desk.noGuest : error.message);
       this.#goToSearch();
     }
-    this.#drawList();
+    this.drawList();
   }
 
   #showAll() {
     this.#opened += 1;
     this.panel.close();
     this.#search.control.value = '';
-    this.#drawList();
+    this.drawList();
     this.#goToSearch();
   }
 

@@ -1,36 +1,50 @@
-// The button that mails a reminder to everybody who owes the house money.
+// Mails reminders to people who owe the house money.
 
 import { readAccounts } from '../../connection/reads.js';
 import { isRefusal, RequestError } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
-import { button } from '../../parts/controls.js';
+import { REMINDERS_AT_ONCE } from '../../limits.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
 import { guestWords } from '../guest_fields/guest_field.js';
 
-/** @param {(words: string) => void} show is called with the result */
-export function reminderButton(show) {
-  return button(texts.settlement.remind, async () => {
-    const words = await askAndSend({
-      title: texts.settlement.remindTitle, action: texts.settlement.remind,
-      content: [texts.settlement.remindHint], send: (_, onRetry) => remind(onRetry),
-    });
-    if (words !== null) show(words);
+/**
+ * Removes the accounts from the list as their reminders are queued.
+ * @param {number[]} accounts
+ * @param {OnRetry} onRetry
+ */
+export async function remind(accounts, onRetry) {
+  for (; accounts.length > 0; accounts.splice(0, REMINDERS_AT_ONCE)) {
+    await send({ accounts: accounts.slice(0, REMINDERS_AT_ONCE) }, onRetry);
+  }
+}
+
+/** Resolves with the result in words, or with null if the user cancels. */
+export function askToRemindEverybody() {
+  return askAndSend({
+    title: texts.settlement.remindTitle, action: texts.settlement.remind,
+    content: [texts.settlement.remindHint],
+    send: async (_, onRetry) => {
+      // If the names were read afterwards and that failed, the user would send the mails again.
+      const accounts = await readAccounts();
+      const names = new Map(accounts.map((one) => [`#${one.number}`, guestWords(one)]));
+      const { reminded: count, unreachable } = await send({}, onRetry);
+      const words = texts.settlement.reminded({ count });
+      const list = unreachable?.map((bidder) => names.get(bidder) ?? bidder).join(', ');
+      return list ? `${words} ${texts.settlement.unreachable({ names: list })}` : words;
+    },
   });
 }
 
-/** @param {OnRetry} onRetry */
-async function remind(onRetry) {
-  // Read the names first: if that failed after the mails were sent, the user would send them again.
-  const names = new Map((await readAccounts()).map((one) => [`#${one.number}`, guestWords(one)]));
+/**
+ * @param {Api.Reminders} fields
+ * @param {OnRetry} onRetry
+ * @returns {Promise<Api.Reminded>}
+ */
+async function send(fields, onRetry) {
   try {
-    /** @type {{answer: {reminded: number, unreachable?: string[]}}} */
-    const { answer } = await write('POST', 'api/settlement/reminders', {}, onRetry);
-    const words = texts.settlement.reminded({ count: answer.reminded });
-    const list = answer.unreachable?.map((bidder) => names.get(bidder) ?? bidder).join(', ');
-    return list ? `${words} ${texts.settlement.unreachable({ names: list })}` : words;
+    return (await write('POST', 'api/settlement/reminders', fields, onRetry)).answer;
   } catch (error) {
-    const hasNoServer = isRefusal(error, 404);
-    throw hasNoServer ? new RequestError(texts.mails.noServer, 404) : error;
+    throw isRefusal(error, 404) ? new RequestError(texts.mails.noServer, 404) : error;
   }
 }

@@ -24,7 +24,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { confirmPrice } from '../corrections/reserve_question.js';
 import { partyHash } from '../frame/page_sale.js';
 import { CheckoutFrame } from './checkout_frame.js';
-import { reminderButton } from './reminders.js';
+import { askToRemindEverybody } from './reminders.js';
 import { statement, sumWords, titleOf } from '../settlement/statement.js';
 
 const CHOICES = {
@@ -38,7 +38,8 @@ export class SettlementPage {
   #frame;
   #printAll = button(texts.settlement.printAll, () => this.#print(this.#billed),
     'button button-primary');
-  #remind = reminderButton((words) => showStatus(this.#status, words, 'done'));
+  #remind = button(texts.settlement.remind,
+    async () => showStatus(this.#status, await askToRemindEverybody() ?? '', 'done'));
   #csv = element('a', {
     className: 'button', download: 'settlement.csv', textContent: texts.settlement.csv,
   });

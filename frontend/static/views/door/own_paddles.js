@@ -2,7 +2,7 @@
 // requests. Each is skipped or harmless once it has succeeded, so after a failure the clerk presses
 // the button again.
 
-import { changeSeat } from '../../connection/door.js';
+import { changeSeatAtDoor } from '../../connection/door.js';
 import { createAccount, lacksLimit, nameAccount, readGuest } from '../../connection/guests.js';
 import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -57,7 +57,7 @@ export class OwnPaddles {
       this.#seatOfSpare = key;
     }
     const account = this.#spare;
-    await changeSeat(sale.id, { id, account }, onRetry);
+    await changeSeatAtDoor(sale.id, { id, account }, onRetry);
     this.#spare = null;
     return account;
   }

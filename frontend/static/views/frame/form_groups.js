@@ -23,6 +23,14 @@ export class FormGroups {
     this.root.addEventListener('input', () => this.draw());
   }
 
+  /**
+   * @param {HTMLElement} field identifies its group
+   * @param {boolean} isOpen
+   */
+  unfold(field, isOpen) {
+    for (const { root } of this.#groups) if (root.contains(field)) root.open = isOpen;
+  }
+
   /** Call it after filling the fields. */
   draw() {
     for (const { values, root } of this.#groups) {
@@ -41,7 +49,7 @@ export class FormGroups {
  */
 function wordsOf(control) {
   const label = control.labels?.[0]?.textContent?.replace(/ \(.*\)$|\. .*/, '');
-  if (!label || control.closest('.fold [hidden], .more-options')) return '';
+  if (!label || control.closest('.fold [hidden], .house-form .more-options')) return '';
   if (control instanceof HTMLSelectElement) {
     return `${label}: ${control.selectedOptions[0]?.text ?? ''}`;
   }

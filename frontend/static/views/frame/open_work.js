@@ -165,13 +165,14 @@ export class OpenWorkList {
       case 'unsent_parcel':
         return row(texts.parcels.unsentCount({ count }), texts.parcels.sendAll, inSale('parcels'));
       case 'pending_charge':
-        return row(texts.work.pendingCharges({ count }), texts.work.check, inSale('charges'));
+        return row(texts.work.pendingCharges({ count }), texts.work.check, inSale('checkout'));
       case 'failed_charge':
-        return row(texts.work.failedCharges({ count }), texts.work.correct, inSale('charges'));
+        return row(texts.work.failedCharges({ count }), texts.work.correct, inSale('checkout'));
       case 'unpaid':
         return row(texts.work.unpaid({ count }), texts.staff.takePayments, inSale('checkout'));
       case 'uncollected':
-        return row(texts.work.uncollected({ count }), texts.work.handOver, inSale('settlement'));
+        return row(texts.work.uncollected({ count }), texts.work.handOver,
+          inSale('checkout', { show: 'collect' }));
       case 'unpaid_consignor':
         return row(texts.work.unpaidConsignors({ count }), texts.work.payOut, inSale('consignors'));
       case 'credit':

@@ -12,13 +12,16 @@ import { likeliestSale } from './sale_field.js';
  * @property {string[]} rest
  */
 
+/** Pages of earlier releases that are now a part of another page. */
+const MERGED = new Map([['charges', 'checkout']]);
+
 /**
  * @param {string[]} path
  * @param {Model['identity']} identity
  * @returns {Route}
  */
 export function routeOf(path, identity) {
-  const [first, second = '', third, fourth = ''] = path;
+  const [first, second = '', third, fourth = ''] = path.map((part) => MERGED.get(part) ?? part);
   if (first === 'sell') return { key: 'sell', saleId: undefined, rest: path.slice(1) };
   if (second === 'sales' && third === 'new') return { key: 'new', saleId: undefined, rest: [] };
   if (second === 'sales' && third !== undefined) {

@@ -24,7 +24,7 @@ export class Sidebar {
   #toggle = button(texts.frame.menu, () => this.#setOpen(!this.#isOpen), 'button frame-toggle');
   #choice = element('select', { name: 'sale', className: 'data', ariaLabel: texts.staff.sale });
   #pages = element('nav', { className: 'frame-pages', ariaLabel: texts.operators.title });
-  #badge = element('span', { className: 'frame-badge', ariaHidden: 'true' });
+  #badge = element('span', { className: 'chip frame-badge', ariaHidden: 'true' });
   #end = element('div', { className: 'frame-end' });
   #menu = element('div', { className: 'frame-menu', id: newId('menu') },
     element('div', { className: 'field' }, this.#choice), this.#pages, this.#end);

@@ -82,7 +82,7 @@ function hasConsignors(sale, { store }) {
 }
 
 const LISTS = ['tables', 'sales', 'items'];
-const BILLS = ['tables', 'invoices'];
+const BILLS = ['tables', 'invoices', 'folds'];
 const GUIDE = 'running-a-sale.html';
 const OF_LOTS = `${GUIDE}#2-enter-the-sale-and-its-lots`;
 const OF_GUESTS = 'guest-list.html';
@@ -112,8 +112,8 @@ export const STAFF_PAGES = {
     states: COMING_FIRST,
   },
   lots: {
-    name: texts.operators.lots, view: 'LotsPage', styles: LISTS, may: operator, group: 'prepare',
-    help: OF_LOTS, applies: isSale, withoutSale: 'sell',
+    name: texts.operators.lots, view: 'LotsPage', styles: [...LISTS, 'forms', 'folds'],
+    may: operator, group: 'prepare', help: OF_LOTS, applies: isSale, withoutSale: 'sell',
   },
   sell: {
     name: texts.shell.sell, view: 'SellPage', styles: ['forms'], may: operator, group: 'prepare',
@@ -201,19 +201,14 @@ export const STAFF_PAGES = {
     name: texts.checkout.title, view: 'BuyersPage', styles: BILLS, may: desk, group: 'settle',
     help: OF_BILLS, applies: isSale, withoutSale: 'settlement',
   },
-  charges: {
-    name: texts.charging.title, view: 'ChargesPage', styles: BILLS, may: desk, group: 'settle',
-    help: 'saved-cards.html#after-the-sale', applies: (sale) => Boolean(sale?.takes_cards),
-    withoutSale: 'settlement',
-  },
   parcels: {
     name: texts.parcels.title, view: 'ParcelsPage', styles: [...BILLS, 'parcels'], may: desk,
     group: 'settle', help: 'delivery.html', applies: (sale) => Boolean(sale?.delivery),
-    withoutSale: 'settlement',
+    withoutSale: 'settlement', under: 'checkout',
   },
   settlement: {
     name: texts.settlement.title, view: 'SettlementPage', styles: BILLS, may: desk, group: 'settle',
-    help: 'checkout.html#handing-lots-over',
+    help: 'checkout.html#handing-lots-over', under: 'checkout',
   },
   consignors: {
     name: texts.checkout.consignors, view: 'ConsignorsPage', styles: [...BILLS, 'tiers'], may: desk,

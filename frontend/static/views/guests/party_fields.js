@@ -1,11 +1,12 @@
 // The form fields for the attendance and the party size of a guest without a seat.
 
-import { countsParties, marksComing } from '../../connection/guests.js';
+import { marksComing } from '../../connection/guests.js';
 import { formatWhole } from '../../format/locale.js';
 import { countIn } from '../../format/typed_count.js';
 import { PARTY_SIZE } from '../../limits.js';
 import { check, textInput } from '../../parts/controls.js';
 import { Field } from '../../parts/field.js';
+import { hasCurrentFormat } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 
 export class PartyFields {
@@ -21,7 +22,7 @@ export class PartyFields {
     this.#size = new Field(texts.guests.partySize,
       textInput('party_size', { inputMode: 'numeric', defaultValue }), texts.guests.partySizeHint);
     this.#coming = check('coming', texts.guests.coming, guest?.coming === true);
-    this.#size.root.hidden = !countsParties(sale) || Boolean(guest?.tickets);
+    this.#size.root.hidden = !hasCurrentFormat(sale) || Boolean(guest?.tickets);
     this.#coming.root.hidden = !marksComing(sale) || Boolean(guest?.tickets);
     this.nodes = [this.#size.root, this.#coming.root];
   }

@@ -1,6 +1,6 @@
 // Describes an event in a sentence of the user's language.
 
-import { formatMoney, formatMoneyBriefly, formatTime } from '../../format/locale.js';
+import { formatMoneyBriefly, formatPrice, formatTime } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN } from '../../limits.js';
 import { correctionInWords } from '../../parts/correction_words.js';
@@ -58,7 +58,7 @@ export function sentenceWithLot(event, auction) {
 // marked(value) returns the node or string that stands for a name, an amount or a time.
 function wordsOf(event, auction, marked) {
   const { event_type: type, payload, bid, retraction, act } = event;
-  const money = (amount) => marked(formatMoney(amount, auction?.currency));
+  const money = (amount) => marked(formatPrice(amount, auction?.currency));
   const name = (bidder) => marked(displayName(bidder, auction?.sale_id));
   const end = (won, unsold) => {
     if (payload !== '') return won({ winner: name(payload) });

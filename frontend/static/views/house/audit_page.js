@@ -47,6 +47,7 @@ const ACTIONS = [
   [/^POST \/api\/sales\/(\d+)\/pause$/, texts.operators.didPauseSale],
   [/^POST \/api\/sales\/(\d+)\/close$/, texts.operators.didCloseSale],
   [/^POST \/api\/sales\/(\d+)\/end_timed_lots$/, texts.operators.didEndTimedLots],
+  [/^DELETE \/api\/sales\/(\d+)\/lots\/\d+$/, texts.operators.didRemoveLot],
   [/^POST \/api\/sales\/(\d+)\/items$/, texts.operators.didCreateItem],
   [/^PATCH \/api\/sales\/(\d+)\/items\/(\d+)$/, texts.operators.didChangeItem],
   [/^DELETE \/api\/sales\/(\d+)\/items\/(\d+)$/, texts.operators.didDeleteItem],

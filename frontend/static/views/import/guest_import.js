@@ -1,13 +1,14 @@
 // The import of a guest list: it creates an account and a sign-in slip for each new guest, and
 // updates the others. In a sale, paddles, limits and tables go into its guest list.
 
-import { countsParties, marksComing, readPeopleOf } from '../../connection/guests.js';
+import { marksComing, readPeopleOf } from '../../connection/guests.js';
 import { readList } from '../../connection/lists.js';
 import { salePath } from '../../connection/writes.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
 import { bytesOf } from '../../format/text.js';
 import { TABLE_BYTES } from '../../limits.js';
 import { paddleKey } from '../../state/people.js';
+import { hasCurrentFormat } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 import { limitCurrency } from '../frame/sale_field.js';
 import { nameOf, SheetReader } from '../sheets/cell_reader.js';
@@ -105,7 +106,7 @@ export class GuestImport {
     const sale = this.#saleOf();
     this.fields = {
       ...GUEST_COLUMNS, ...sale && { table: TABLE_COLUMN },
-      ...sale && countsParties(sale) && { party_size: PARTY_COLUMN, companions: COMPANIONS_COLUMN },
+      ...sale && hasCurrentFormat(sale) && { party_size: PARTY_COLUMN, companions: COMPANIONS_COLUMN },
     };
     /** @type {Pick<Api.Seats, 'seats'>} */
     const { seats } = sale && marksComing(sale) && sale.seats_taken

@@ -1,4 +1,4 @@
-// "My lots": what the user owes, where she is outbid, what she leads, what is hers, and her
+// "My lots": where the user is outbid, what she owes, what she leads, what is hers, and her
 // bids. The addresses #/mine/purchases and #/mine/bids unfold the bills and the bids.
 
 import { formatMoneyBriefly } from '../../format/locale.js';
@@ -53,10 +53,11 @@ export class MinePage {
     this.#groups.get('won')?.root.append(this.#orders);
     const notify = document.getElementById('notify-place') ?? element('div');
     notify.hidden = false;
+    const [outbid, ...others] = [...this.#groups.values()].map(({ root }) => root);
     /** @type {HTMLElement} */
     this.root = element('div', { className: 'view mine' },
-      element('h2', { textContent: this.title }), this.#ticket.root, this.#purchases.root,
-      this.#cardLink.root, this.#empty, ...[...this.#groups.values()].map(({ root }) => root),
+      element('h2', { textContent: this.title }), outbid, this.#purchases.root,
+      this.#cardLink.root, this.#ticket.root, this.#empty, ...others,
       this.#purchases.otherPapers, this.#bids.root, notify);
   }
 

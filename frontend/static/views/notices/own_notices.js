@@ -3,7 +3,7 @@
 // not in the store.
 
 import { updateIdentity } from '../../connection/session.js';
-import { formatMoney, formatTime } from '../../format/locale.js';
+import { formatPrice, formatTime } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { NOTICES_REMEMBERED } from '../../limits.js';
 import { dueWords } from '../../parts/fee_words.js';
@@ -101,7 +101,7 @@ export class OwnNotices {
     const auction = this.#model.store.auction(id);
     if (auction === undefined) return;
     this.#notices.show('outbid', { ...auction, href: hashOf(['sales', auction.sale_id, 'live']) },
-      texts.live.overruledWords({ amount: formatMoney(amount, auction.currency) }));
+      texts.live.overruledWords({ amount: formatPrice(amount, auction.currency) }));
   }
 
   #showEnd(auction, after) {

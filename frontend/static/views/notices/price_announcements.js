@@ -1,7 +1,7 @@
 // Announces new prices to screen readers: of the auction whose page is open, and of those on which
 // the user bids.
 
-import { formatMoney, formatTime } from '../../format/locale.js';
+import { formatPrice, formatTime } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { ANNOUNCE_MS } from '../../limits.js';
 import { displayName } from '../../state/account_names.js';
@@ -26,7 +26,7 @@ export class PriceAnnouncements {
 function sentenceFor(auction) {
   const name = shortened(auction.name, NAME_SHOWN);
   if (!isOpen(auction)) return texts.notices.announceOver({ lot: name });
-  const price = formatMoney(auction.current_bid, auction.currency);
+  const price = formatPrice(auction.current_bid, auction.currency);
   if (!hasBids(auction)) return texts.notices.announceOpen({ lot: name, price });
   const leader = shortened(displayName(auction.highest_bidder, auction.sale_id), NAME_SHOWN);
   const announcement = texts.notices.announcePrice({ lot: name, price, leader });

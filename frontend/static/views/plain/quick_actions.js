@@ -9,7 +9,7 @@ import { element, newId, setText } from '../../parts/element.js';
 import { statusLine } from '../../parts/form_status.js';
 import { PressGuard } from '../../parts/press_guard.js';
 import { isOpen } from '../../state/auction.js';
-import { nextBids } from '../../state/next_bids.js';
+import { nextBid } from '../../state/next_bids.js';
 import { isPaused, isScheduled, isSealed, isSeller } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 import { askAmount, confirmBid, confirmIfFarAbove } from '../auction/ask_amount.js';
@@ -85,7 +85,7 @@ export class QuickActions {
   }
 
   #propose() {
-    const [next] = nextBids(this.#lot, 1);
+    const next = nextBid(this.#lot) ?? undefined;
     const text = next === undefined ? '' : formatForField(next, this.#lot.currency);
     if (text === this.#amount.value) return;
     this.#guard.setOffer(text);

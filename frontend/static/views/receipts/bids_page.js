@@ -6,7 +6,7 @@ import { ownBidsOf } from '../../connection/own_bids.js';
 import { readSigned } from '../../connection/receipt_reader.js';
 import { assertRequestError } from '../../connection/requests.js';
 import { auctionPath } from '../../connection/writes.js';
-import { formatMoney, formatWhole } from '../../format/locale.js';
+import { formatPrice, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { OWN_BIDS_SHOWN, TEXT_SHOWN } from '../../limits.js';
 import { element, setData, setText, timeElement } from '../../parts/element.js';
@@ -175,7 +175,7 @@ export class BidReceipts {
 }
 
 function wordsOf({ act, amount, max_amount: most, count, currency = null }) {
-  const money = (value) => formatMoney(value, currency);
+  const money = (value) => formatPrice(value, currency);
   switch (act) {
     case 'bids': return texts.receipts.severalBids({ count });
     case 'buy_now': return texts.receipts.bought({ amount: money(amount) });

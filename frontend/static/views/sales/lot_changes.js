@@ -1,7 +1,7 @@
 // Changes many lots at once, with one request for each.
 
 import { assertRequestError } from '../../connection/requests.js';
-import { correct, editLot } from '../../connection/staff_requests.js';
+import { correct, editLot, removeLot } from '../../connection/staff_requests.js';
 import { changeAuction } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
 import { REFUSALS_SHOWN } from '../../limits.js';
@@ -11,6 +11,7 @@ import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { textProblem } from '../../parts/lot_entries.js';
 import { fieldsWhere } from '../../state/lot_fields.js';
+import { hasCurrentFormat } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 import { lotLines } from '../corrections/lot_words.js';
 import { reasonField } from '../corrections/reason_field.js';
@@ -82,14 +83,29 @@ export function askToChange({ clock, identity }, lots) {
   });
 }
 
+/**
+ * Before a sale opens, a lot can be removed without a trace in its catalogue.
+ * @param {Api.Sale | null | undefined} sale
+ */
+function removesLots(sale) {
+  return sale?.state === 'PREVIEW' && hasCurrentFormat(sale);
+}
+
+/** @param {Api.Sale | null | undefined} sale */
+export function withdrawalWords(sale) {
+  return removesLots(sale) ? texts.staff.remove : texts.staff.withdraw;
+}
+
 /** @type {typeof askToChange} */
-export function askToWithdraw(model, lots) {
+export function askToWithdraw({ sales }, lots) {
+  const sale = sales.find(lots[0].sale_id);
+  const removes = removesLots(sale);
   return askAndSend({
-    title: texts.staff.withdrawTitle({ count: lots.length }),
-    action: texts.staff.withdraw, danger: true,
-    content: [...lotLines(lots), texts.staff.withdrawWarning],
-    send: (_, onRetry, status) => (
-      forEach(lots, status, ({ id }) => changeAuction(id, 'cancel', {}, onRetry))),
+    title: (removes ? texts.staff.removeTitle : texts.staff.withdrawTitle)({ count: lots.length }),
+    action: withdrawalWords(sale), danger: true,
+    content: [...lotLines(lots), removes ? texts.staff.removeWarning : texts.staff.withdrawWarning],
+    send: (_, onRetry, status) => forEach(lots, status, ({ id, sale_id: saleId }) => (removes
+      ? removeLot(saleId ?? '', id, onRetry) : changeAuction(id, 'cancel', {}, onRetry))),
   });
 }
 

@@ -1,22 +1,26 @@
 // The lots of a sale in a table, in which operators sort, find and select them.
 
-import { formatMoney, formatTime, formatWhole } from '../../format/locale.js';
+import { formatPrice, formatTime, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { TABLE_LOTS, TEXT_SHOWN } from '../../limits.js';
 import { button, check, select, textInput } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { showStatus, statusLine } from '../../parts/form_status.js';
+import { ListFilter } from '../../parts/list_filter.js';
+import { pictureOf } from '../../parts/picture.js';
 import { hashOf } from '../../parts/router.js';
-import { dataText, Table } from '../../parts/table.js';
+import { Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
 import { countedBids, hasBids, isOpen } from '../../state/auction.js';
 import { byCatalogue, matcher } from '../../state/list_order.js';
-import { isPaused } from '../../state/rules.js';
+import { isPaused, isScheduled } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
 import { language } from '../../texts/texts.js';
 import { stageOf, stateOf } from '../auction/auction_card.js';
-import { askToChange, askToWithdraw } from './lot_changes.js';
+import { isEditable } from '../auction/lot_actions.js';
+import { askToChange, askToWithdraw, withdrawalWords } from './lot_changes.js';
+import { saleHash } from '../frame/page_sale.js';
 import { lotsOf } from '../frame/sale_field.js';
 
 const collator = new Intl.Collator(language, { numeric: true });
@@ -32,8 +36,17 @@ const SORTS = {
   end: [texts.selling.end, (a, b) => a.closing_time - b.closing_time],
 };
 
+/** @type {Record<string, [string, (lot: Lot) => boolean]>} */
+const FILTERS = {
+  all: [texts.checkout.all, () => true],
+  timed: [texts.staff.timed, (lot) => !lot.live],
+  live: [texts.staff.live, (lot) => Boolean(lot.live)],
+  bare: [texts.staff.noPicture, (lot) => lot.images.length === 0],
+};
+
 export class LotTable {
   #model;
+  #edit;
   #saleId = '';
   /** @type {Lot[]} */
   #all = [];
@@ -45,6 +58,7 @@ export class LotTable {
   #search = new Field(texts.list.search, textInput('search', { type: 'search' }));
   #sort = new Field(texts.list.sort, select('sort',
     Object.fromEntries(Object.entries(SORTS).map(([name, [words]]) => [name, words]))));
+  #filter = new ListFilter(FILTERS, () => this.draw());
   #selectAll = check('all', texts.staff.selectAll);
   #count = element('span', { className: 'summary-note' });
   #buttons = [
@@ -54,17 +68,22 @@ export class LotTable {
   #status = statusLine();
   #table = new Table(texts.operators.lots, [
     { name: texts.operators.lot, isHeader: true }, { name: texts.settlement.price, isNumber: true },
-    { name: texts.selling.start, isNumber: true }, { name: texts.selling.category },
-    { name: texts.staff.bidder }, { name: texts.selling.end },
   ], 'lot-table');
   #more = button(texts.staff.moreLots, () => {
     this.#most += TABLE_LOTS;
     this.draw();
   });
 
-  /** @param {Model} model */
-  constructor(model) {
+  /** @type {string | null} its row is marked */
+  editedId = null;
+
+  /**
+   * @param {Model} model
+   * @param {(id: string) => void} edit
+   */
+  constructor(model, edit) {
     this.#model = model;
+    this.#edit = edit;
     for (const { control } of [this.#search, this.#sort]) {
       control.addEventListener('input', () => this.draw());
     }
@@ -74,7 +93,7 @@ export class LotTable {
       this.draw();
     });
     this.root = element('section', { className: 'panel' },
-      element('div', { className: 'filters' }, this.#search.root, this.#sort.root),
+      this.#filter.root, element('div', { className: 'filters' }, this.#search.root, this.#sort.root),
       element('div', { className: 'sale-actions' },
         this.#selectAll.root, this.#count, ...this.#buttons, this.#status),
       this.#table.root, this.#more);
@@ -91,6 +110,7 @@ export class LotTable {
     this.#selected.clear();
     this.#most = TABLE_LOTS;
     this.#search.control.value = '';
+    this.#filter.choice.value = 'all';
     showStatus(this.#status, '', 'none');
   }
 
@@ -98,15 +118,28 @@ export class LotTable {
     this.#all = lotsOf(this.#model, this.#saleId);
     this.root.hidden = this.#all.length === 0;
     const [, compare] = SORTS[this.#sort.value];
-    this.#found = this.#all.filter(matcher(this.#search.value))
+    this.#found = this.#filter.apply(this.#all).filter(matcher(this.#search.value))
       .sort((a, b) => compare(a, b) || byCatalogue(a, b));
     this.#table.show(this.#found.slice(0, this.#most).map((lot) => this.#row(lot)));
     this.#more.hidden = this.#found.length <= this.#most;
     const { length } = this.#chosen;
     setText(this.#count,
       texts.staff.selected({ count: formatWhole(length), all: formatWhole(this.#found.length) }));
-    for (const node of this.#buttons) node.disabled = length === 0;
+    for (const node of this.#buttons) node.hidden = length === 0;
+    this.#count.hidden = length === 0;
+    setText(this.#buttons[1], withdrawalWords(this.#model.sales.find(this.#saleId)));
     this.#selectAll.control.checked = length > 0 && length === this.#found.length;
+  }
+
+  /** @param {string | null} id */
+  editableAfter(id) {
+    const position = this.#found.findIndex((lot) => lot.id === id);
+    return this.#found.slice(position + 1).find(isEditable)?.id ?? null;
+  }
+
+  /** @param {string | null} id */
+  focus(id) {
+    this.#table.focus(`link-${id}`);
   }
 
   /** The selected lots, without those that the search hides, which must not be changed. */
@@ -124,14 +157,25 @@ export class LotTable {
       },
     });
     const link = element('a', {
-      className: 'data', name: `link-${id}`, href: hashOf(['auctions', id]),
+      className: 'data', name: `link-${id}`,
       textContent: `${number}. ${shortened(lot.name, TEXT_SHOWN)}`,
+      href: isEditable(lot) ? saleHash(this.#saleId, 'lots', { lot: id }) : hashOf(['auctions', id]),
+      // Without a navigation, the list keeps its place.
+      onclick: (event) => {
+        if (!isEditable(lot) || event.ctrlKey || event.metaKey) return;
+        event.preventDefault();
+        this.#edit(id);
+      },
     });
+    const facts = [lot.category, hasBids(lot) && displayName(lot.highest_bidder, lot.sale_id),
+      endOf(lot)].filter(Boolean).join(' · ');
     return this.#table.row(id, [
-      element('div', {}, box, link), hasBids(lot) ? formatMoney(priceOf(lot), currency) : '–',
-      formatMoney(lot.starting_bid, currency), dataText(lot.category || '–'),
-      dataText(hasBids(lot) ? displayName(lot.highest_bidder, lot.sale_id) : '–'), endOf(lot),
-    ]);
+      element('div', {}, box,
+        element('span', { className: 'lot-thumbnail' }, pictureOf(lot.images[0]?.small)),
+        element('div', {}, link, element('small', { className: 'data' }, facts)),
+        lot.live ? element('span', { className: 'chip' }, texts.staff.live) : ''),
+      formatPrice(priceOf(lot) || lot.starting_bid, currency),
+    ], id === this.editedId ? 'edited' : '');
   }
 
   /** @param {typeof askToChange} ask */
@@ -154,6 +198,6 @@ function priceOf(lot) {
 function endOf(lot) {
   if (!isOpen(lot)) return stateOf(lot);
   if (isPaused(lot)) return texts.staff.paused;
-  if (lot.live) return stageOf(lot);
-  return lot.closing_time > 0 ? formatTime(lot.closing_time) : texts.lot.noEnd;
+  if (lot.live) return isScheduled(lot) ? '' : stageOf(lot);
+  return lot.closing_time > 0 ? formatTime(lot.closing_time) : '';
 }

@@ -1,17 +1,20 @@
-// The lots of a sale, for operators.
+// The lots of a sale for operators, with the form of one of them beside the list.
 
 import { button } from '../../parts/button.js';
 import { element } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { replaceHash } from '../../parts/router.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
 import { saveCatalogue } from '../import/catalogue_export.js';
+import { LotEditor } from './lot_editor.js';
 import { LotTable } from './lot_table.js';
 
 export class LotsPage {
   #identity;
   #sale;
   #table;
+  #editor;
   #status;
   #add = element('a', { className: 'button button-primary', textContent: texts.staff.addLot });
   #import = element('a', { className: 'button', textContent: texts.staff.importLots });
@@ -23,18 +26,25 @@ export class LotsPage {
   /** @param {Model} model */
   constructor(model) {
     this.#identity = model.identity;
-    this.#table = new LotTable(model);
+    this.#table = new LotTable(model, (lot) => this.#edit(lot, ''));
     this.#sale = new PageSale(model, () => this.#enterSale());
     const messages = element('div', {}, statusLine());
     this.#status = new FormStatus(messages);
+    this.#editor = new LotEditor(model, {
+      saved: () => this.#edit(this.#table.editableAfter(this.#editor.id), texts.staff.lotSaved),
+      removed: (words) => this.#edit(null, words), closed: () => this.#edit(null, ''),
+    });
     this.root = element('div', { className: 'view sheet lots-page' },
-      messages, this.#empty, this.#table.root);
+      messages, this.#empty,
+      element('div', { className: 'lots-and-editor' }, this.#table.root, this.#editor.root));
   }
 
   /** @param {import('../frame/page_sale.js').Address} address */
   open(address) {
     this.#sale.open(address);
     this.#table.sortBy(address.query.get('sort') ?? '');
+    this.#editor.open(address.query.get('lot'));
+    this.draw();
   }
 
   draw() {
@@ -42,9 +52,24 @@ export class LotsPage {
     if (sale === null) return;
     this.#add.hidden = sale.state === 'CLOSED';
     this.#import.hidden = sale.state === 'CLOSED';
+    this.#table.editedId = this.#editor.id;
     this.#table.draw();
+    this.#editor.draw();
     this.#export.hidden = this.#table.root.hidden;
     this.#empty.hidden = sale.lot_count > 0 || !this.#table.root.hidden;
+  }
+
+  /**
+   * @param {string | null} lot
+   * @param {string} words about the lot before it
+   */
+  #edit(lot, words) {
+    const before = this.#editor.id;
+    replaceHash(saleHash(this.#sale.id, 'lots', { lot }));
+    this.#status.show(words, 'done');
+    this.#editor.open(lot);
+    this.draw();
+    if (lot === null) this.#table.focus(before);
   }
 
   #enterSale() {

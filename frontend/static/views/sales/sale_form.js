@@ -9,11 +9,13 @@ import { bytesOf } from '../../format/text.js';
 import {
   SALE_INTERVAL_MAX_SECONDS, SALE_NAME_BYTES, SALE_TERMS_BYTES, VIDEO_URL_BYTES,
 } from '../../limits.js';
+import { ButtonChoice } from '../../parts/button_choice.js';
 import { check, select, textInput, TimeField } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { hashOf } from '../../parts/router.js';
+import { hasCurrentFormat } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 import { timeZones } from '../house/house_choices.js';
 import { FormGroups } from '../frame/form_groups.js';
@@ -33,6 +35,10 @@ export class SaleForm {
   #id = null;
   /** @type {Record<string, string | boolean>} the entries before the user's changes */
   #before = {};
+  // It is not stored, and only decides what the form of a new sale asks and proposes.
+  #kind = new ButtonChoice(texts.staff.kindOfSale,
+    { fundraiser: texts.staff.fundraiser, commercial: texts.staff.commercial },
+    () => this.#proposeForKind());
   #name = new Field(texts.staff.name, textInput('name'));
   #currency = new Field(texts.staff.currency, textInput('sale_currency', { maxLength: 3 }),
     texts.selling.currencyHint).sentAs('currency');
@@ -81,10 +87,11 @@ export class SaleForm {
         [this.#zone.root, this.#terms.root, this.#video.root, this.#listed.root]],
     ]);
     this.#form = element('form', { className: 'house-form', id: 'sale-form', noValidate: true },
-      row(this.#name, this.#currency), ...this.#event.nodes, this.#groups.root,
+      this.#kind.root, row(this.#name, this.#currency), ...this.#event.nodes, this.#groups.root,
       this.#rehearsal.root,
       element('div', { className: 'form-end' }, this.#button, statusLine()));
     this.#event.nodes[0].addEventListener('input', () => this.#proposeEnd());
+    this.#currency.control.addEventListener('input', () => this.#proposeLimit());
     this.#status = new FormStatus(this.#form);
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();
@@ -135,9 +142,9 @@ export class SaleForm {
     }
     // Before the first sale the page cannot know whether the house takes cards.
     this.#limits.show(sale, (sale === null ? sales.all : [sale]).some((one) => one.takes_cards));
-    if (sale === null) this.#limits.propose(this.#currency.value || null);
-    this.#event.show(sales.all.some((one) => one.ends_at === undefined) ? {} : { ends_at: null });
-    for (const node of this.#event.nodes) node.hidden = sale !== null;
+    this.#event.show(sales.all.every(hasCurrentFormat) ? { ends_at: null } : {});
+    for (const node of [this.#kind.root, ...this.#event.nodes]) node.hidden = sale !== null;
+    if (sale === null) this.#proposeForKind();
     this.#rules.sale = sale;
     this.#fees.show(sale);
     this.#currency.control.disabled = sale !== null && sale.lot_count > 0;
@@ -145,6 +152,19 @@ export class SaleForm {
     this.#rehearsal.root.hidden = sale !== null;
     this.#before = sale === null ? {} : this.#entries;
     this.#groups.draw();
+  }
+
+  // A commercial sale has no event and no tickets, but its times and fees matter.
+  #proposeForKind() {
+    const isCommercial = this.#kind.value === 'commercial';
+    for (const node of this.#event.nodes) node.hidden = isCommercial;
+    for (const { root } of [this.#closes, this.#fees]) this.#groups.unfold(root, isCommercial);
+    this.#limits.proposeBidders(!isCommercial);
+    this.#proposeLimit();
+  }
+
+  #proposeLimit() {
+    if (this.#id === null) this.#limits.proposeAmount(this.#entries.currency);
   }
 
   // The end of the first lot follows the event, unless the user has entered another.
@@ -155,6 +175,8 @@ export class SaleForm {
     this.#proposedEnd = this.#closes.value;
     this.#groups.draw();
   }
+
+  get #hasEvent() { return !this.#event.nodes[0].hidden; }
 
   /** The form's values, keyed by their names in a request. */
   get #entries() {
@@ -196,7 +218,7 @@ export class SaleForm {
     if (this.#fees.hasChanged) fields.fees = this.#fees.read(isCode ? currency : null);
     const isRight = [
       this.#name.showProblem(name === '' ? texts.staff.nameWanted : tooLong(name, SALE_NAME_BYTES)),
-      this.#event.check(),
+      !this.#hasEvent || this.#event.check(),
       this.#currency.showProblem(isCode ? null : texts.selling.currencyWanted),
       !isReversed || this.#closes.showProblem(texts.staff.endBeforeOpening),
       this.#interval.showProblem(isInterval ? null
@@ -219,7 +241,7 @@ export class SaleForm {
     this.#status.follow(async (/** @type {() => void} */ onRetry) => {
       let sale = { id: id ?? '' };
       if (id === null) {
-        const given = Object.entries({ ...fields, ...this.#event.values })
+        const given = Object.entries({ ...fields, ...this.#hasEvent && this.#event.values })
           .filter(([, value]) => value !== null);
         const { name, currency } = this.#entries;
         sale = await createSale({

@@ -24,11 +24,9 @@ export class CatalogueFields {
     name, field: new Field(texts.selling[name], textInput(name), texts.selling[`${name}Hint`]),
   }));
 
-  nodes = [
-    element('div', { className: 'field-row' }, this.#low.root, this.#high.root),
-    this.#value.root,
-    ...this.#notes.map(({ field }) => field.root),
-  ];
+  estimate = element('div', { className: 'field-row' }, this.#low.root, this.#high.root);
+  value = this.#value.root;
+  notes = this.#notes.map(({ field }) => field.root);
 
   /** @param {boolean} hasValue false for a consignor, since the house sets it */
   set hasValue(hasValue) {

@@ -10,6 +10,7 @@ import { formatFullTime, formatMoney, formatRelative } from '../../format/locale
 import { shortened } from '../../format/text.js';
 import { DURATION_MAX_SECONDS } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
+import { ButtonChoice } from '../../parts/button_choice.js';
 import { element, newId, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
@@ -18,8 +19,10 @@ import { PercentField } from '../../parts/percent_field.js';
 import { hashOf } from '../../parts/router.js';
 import { countCategories } from '../../state/list_order.js';
 import { fieldsWhere } from '../../state/lot_fields.js';
+import { hasCurrentFormat } from '../../state/sales.js';
 import { loadJson, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
+import { FormGroups } from '../frame/form_groups.js';
 import { withFoundSeller } from '../guest_fields/consignors.js';
 import { CatalogueFields, catalogueValues } from './catalogue_fields.js';
 import { LotPreview } from './lot_preview.js';
@@ -34,6 +37,7 @@ const OF_ONE_LOT = fieldsWhere(({ kind, stays }) => kind !== 'rule' && !stays);
 
 export class LotForm {
   #model;
+  #inList;
   #purpose = null; // { kind: 'new', 'edit' or 'again', id }
   #isFilling = false; // true while the form changes its own values
   #isWaiting = false; // for images, before the lot can be sent
@@ -56,6 +60,10 @@ export class LotForm {
     name: 'closes_at', type: 'datetime-local',
   }));
   #catalogue = new CatalogueFields();
+  #kind = new ButtonChoice(texts.selling.kind,
+    { timed: texts.selling.onPhones, live: texts.selling.byAuctioneer },
+    () => { this.#options.isLive = this.#kind.value === 'live'; });
+  #groups = null;
   #options;
   #preview;
   #button = element('button', { className: 'button button-primary' });
@@ -63,21 +71,40 @@ export class LotForm {
   #status;
   #form;
 
-  constructor(model) {
+  // inList: for the short form beside a list of lots. onSaved() replaces the way to the lot's page,
+  // and `actions` stand beside the button.
+  constructor(model, inList = null) {
     this.#model = model;
+    this.#inList = inList;
     this.#options = new RuleOptions(model);
     this.#preview = new LotPreview(model);
     const category = element('input', { name: 'category', autocomplete: 'off' });
     category.setAttribute('list', this.#categories.id);
     this.#category = new Field(texts.selling.category, category);
     category.addEventListener('focus', () => this.#suggestCategories());
-    this.#form = element('form', { id: 'create-form', noValidate: true, autocomplete: 'off' },
-      this.#images.root, this.#name.root, this.#number.root, this.#category.root,
-      this.#categories, this.#description.root,
-      element('div', { className: 'field-row' }, this.#start.root, this.#end.root),
-      ...this.#catalogue.nodes, this.#tax.root, this.#options.root,
-      element('div', { className: 'form-end' }, this.#button, statusLine(), this.#link));
-    this.root = element('div', { className: 'lot-form' }, this.#form, this.#preview.root);
+    const row = (...nodes) => element('div', { className: 'field-row' }, ...nodes);
+    const { estimate, value, notes } = this.#catalogue;
+    this.#form = element('form', { noValidate: true, autocomplete: 'off' },
+      this.#images.root, this.#name.root, this.#categories);
+    if (inList === null) {
+      this.#form.id = 'create-form';
+      this.#form.append(this.#number.root, this.#category.root, this.#description.root,
+        row(this.#start.root, this.#end.root), estimate, value, ...notes, this.#tax.root,
+        this.#options.root);
+    } else {
+      this.#description.control.rows = 2;
+      this.#groups = new FormGroups([
+        [texts.selling.groupCatalogue,
+          [...notes, row(this.#category.root, this.#number.root), estimate]],
+        [texts.selling.groupRules, [this.#options.root, this.#end.root, this.#tax.root]],
+      ]);
+      this.#form.append(this.#description.root, row(this.#start.root, value), this.#kind.root,
+        this.#groups.root);
+    }
+    this.#form.append(element('div', { className: 'form-end' },
+      this.#button, inList?.actions ?? '', statusLine(), this.#link));
+    this.root = element('div', { className: inList ? 'short-lot-form' : 'lot-form' },
+      this.#form, inList ? '' : this.#preview.root);
     this.#status = new FormStatus(this.#form);
     this.#images.listen(this.root);
     this.#form.addEventListener('submit', (event) => {
@@ -115,7 +142,8 @@ export class LotForm {
     if (edit !== null) Object.assign(purpose, { kind: 'edit', id: edit });
     if (purpose.kind === this.#purpose?.kind && purpose.id === this.#purpose.id) return;
     this.#purpose = purpose;
-    setText(this.#button, purpose.kind === 'edit' ? texts.selling.save : texts.selling.create);
+    const save = this.#inList ? texts.selling.saveAndNext : texts.selling.save;
+    setText(this.#button, purpose.kind === 'edit' ? save : texts.selling.create);
     this.#options.purpose = purpose.kind === 'edit' ? 'edit' : 'lot';
     this.#link.hidden = true;
     this.#status.show('');
@@ -153,7 +181,8 @@ export class LotForm {
   // ---- Values -------------------------------------------------------------------------
 
   get #controls() {
-    return [...this.#form.elements].filter(({ name, type }) => name !== '' && type !== 'file');
+    return [...this.#form.elements].filter(({ name, type }) => (
+      name !== '' && type !== 'file' && type !== 'radio'));
   }
 
   get #values() {
@@ -199,9 +228,7 @@ export class LotForm {
     this.#update();
   }
 
-  get #draftKey() {
-    return this.#purpose.kind === 'new' ? DRAFT : `${DRAFT}.${this.#purpose.kind}`;
-  }
+  get #draftKey() { return draftKeyOf(this.#purpose); }
 
   #saveDraft() {
     if (this.#isFilling || this.#purpose === null || this.#form.inert) return;
@@ -222,6 +249,10 @@ export class LotForm {
       ? noEnd : formatRelative(at - this.#model.clock.now())));
     this.#start.control.placeholder = formatMoney(0, this.#options.currency);
     this.#start.setHint(this.#purpose?.kind === 'edit' ? '' : this.#options.startInWords);
+    const sale = this.#model.sales.find(this.#sale?.id);
+    this.#kind.root.hidden = sale?.state !== 'PREVIEW' || !hasCurrentFormat(sale);
+    this.#kind.value = this.#options.isLive ? 'live' : 'timed';
+    this.#groups?.draw();
     this.#preview.draw({
       name: this.#name.value.trim() || texts.selling.name,
       description: this.#description.value,
@@ -266,22 +297,24 @@ export class LotForm {
       const sent = await withFoundSeller(this.#model.identity, fields, this.#sale?.id ?? null);
       return isEdit ? this.#save(sent, images, onRetry)
         : createLot(images.length > 0 ? { ...sent, images } : sent, onRetry);
-    }, ({ auction }) => (isEdit ? this.#saved() : this.#created(auction, fields.name)));
+    }, ({ auction }) => (isEdit ? this.#saved(purpose) : this.#created(auction, fields.name)));
   }
 
   // Sends what has changed. The end of a lot can have seconds, which the form does not show.
   #save(fields, images, onRetry) {
     const now = { ...this.#values, images: JSON.stringify(images) };
-    const changed = Object.entries({ ...fields, images })
-      .filter(([name]) => now[name] !== this.#before[name]);
+    const changed = Object.entries({ ...fields, images, live: now.live })
+      .filter(([name]) => now[name] !== this.#before[name] && !(now.live && name === 'closes_at'));
     return changed.length === 0 ? {}
       : editLot(this.#purpose.id, Object.fromEntries(changed), onRetry);
   }
 
-  #saved() {
-    saveText(this.#draftKey, 'null');
-    location.hash = hashOf(['auctions', this.#purpose.id]);
+  #saved(purpose) {
+    saveText(draftKeyOf(purpose), 'null');
+    if (this.#purpose !== purpose) return '';
     this.#purpose = null; // the next time the lot is read again
+    if (this.#inList === null) location.hash = hashOf(['auctions', purpose.id]);
+    else this.#inList.onSaved();
     return '';
   }
 
@@ -349,6 +382,11 @@ export class LotForm {
     if (at <= (this.#options.opensAt ?? 0)) return { problem: texts.selling.endBeforeOpening };
     return { at, problem: at - now > DURATION_MAX_SECONDS ? texts.selling.endTooLate : null };
   }
+}
+
+// Each edited lot has its own draft, since the list lets the user go from one to another.
+function draftKeyOf({ kind, id }) {
+  return { new: DRAFT, again: `${DRAFT}.again`, edit: `${DRAFT}.edit.${id}` }[kind];
 }
 
 // raw: an auction of the server.

@@ -163,6 +163,11 @@ export class RuleOptions {
     this.#shared.seller.showProblem(problem);
   }
 
+  set isLive(isLive) {
+    this.#live.control.checked = isLive;
+    this.#show();
+  }
+
   get isLive() { return this.#isOfSale && this.#live.control.checked; }
 
   // A key of OF_FORMAT.

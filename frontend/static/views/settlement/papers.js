@@ -110,12 +110,13 @@ export function letter(model, { title, paper, to, issued, facts = [], receipt },
   const { profile } = model.house;
   const house = stated?.house ?? profile;
   const party = stated ?? to;
+  const paddle = (issued ?? to)?.paddle ?? '';
   const allFacts = [
     [texts.invoice.date, day ? dayWords(day) : dayOf(model.clock.now(), paper, model)],
     [texts.invoice.supplied, issued ? supplyWords(issued) : ''],
     [texts.invoice.sale, saleWords({ ...paper, sale_name: (stated ?? paper).sale_name })],
-    [texts.invoice.paddle, (issued ?? to)?.paddle ?? ''],
-    [texts.invoice.account, paper.account ? `#${paper.account}` : ''], ...facts,
+    [texts.invoice.paddle, paddle],
+    [texts.invoice.account, paper.account && !paddle ? `#${paper.account}` : ''], ...facts,
   ];
   return element('section', { className: 'letter' },
     element('div', { className: 'letter-house' },

@@ -54,12 +54,22 @@ export class LimitFields {
   }
 
   /**
-   * For a new sale, so that guests who have paid for a ticket need not wait for the desk.
-   * @param {string | null} currency
+   * For a new sale, so that guests need not wait for the desk.
+   * @param {boolean} hasTickets otherwise a saved card lets a guest bid, if the house takes cards
    */
-  propose(currency) {
-    this.#amount.control.value = String(PROPOSED_LIMIT * (decimalsOf(currency) === 0 ? 100 : 1));
-    this.#tickets.control.checked = true;
+  proposeBidders(hasTickets) {
+    this.#tickets.control.checked = hasTickets;
+    this.#cards.control.checked = !hasTickets && !this.#cards.root.hidden;
+  }
+
+  /**
+   * Leaves an amount alone that the user has entered.
+   * @param {string} currency as far as it is typed
+   */
+  proposeAmount(currency) {
+    const proposals = [String(PROPOSED_LIMIT), String(PROPOSED_LIMIT * 100)];
+    if (this.#amount.value !== '' && !proposals.includes(this.#amount.value)) return;
+    this.#amount.control.value = proposals[decimalsOf(currency) === 0 ? 1 : 0];
   }
 
   /**

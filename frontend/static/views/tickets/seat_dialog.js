@@ -1,6 +1,6 @@
 // Asks the buyer or the door for the name on a seat, and for its answer to the sale's question.
 
-import { salePath, write } from '../../connection/writes.js';
+import { changeSeat } from '../../connection/seats.js';
 import { bytesOf } from '../../format/text.js';
 import { SEAT_ANSWER_BYTES, SEAT_NAME_BYTES } from '../../limits.js';
 import { element } from '../../parts/element.js';
@@ -37,15 +37,6 @@ export function askForSeat(sale, seat, title, { needsName = false } = {}) {
       return change.name ?? seat.name ?? '';
     },
   });
-}
-
-/**
- * @param {string} saleId
- * @param {{id: string, name?: string, answer?: string}} change
- * @param {OnRetry} [onRetry]
- */
-export function changeSeat(saleId, change, onRetry) {
-  return write('PATCH', `${salePath(saleId)}/seats`, { seats: [change] }, onRetry);
 }
 
 /**

@@ -1,12 +1,13 @@
 // "Who is coming?": the buyer names her companions, and answers the sale's question for each seat.
 
+import { changeSeat } from '../../connection/seats.js';
 import { button } from '../../parts/button.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { texts } from '../../texts/texts.js';
-import { answerControl, askForSeat, changeSeat } from './seat_dialog.js';
+import { answerControl, askForSeat } from './seat_dialog.js';
 
 export class SeatList {
   #onSaved;

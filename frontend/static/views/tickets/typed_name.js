@@ -2,9 +2,9 @@
 // The account keeps its name, and a seat gets the name that he has typed. A held order has no seats
 // until it is paid, so the browser keeps that name for the ticket's page.
 
+import { changeSeat } from '../../connection/seats.js';
 import { searchable } from '../../format/search.js';
 import { loadJson, saveText } from '../../state/storage.js';
-import { changeSeat } from './seat_dialog.js';
 
 const KEY = 'gavel.seatName';
 

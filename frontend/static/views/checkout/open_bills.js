@@ -1,0 +1,255 @@
+// Settles the open bills of a sale at once. It charges the saved cards, and mails the other bills,
+// after the user has seen a preview.
+
+import { chargeCards, chargesPath } from '../../connection/charges.js';
+import { answerAt, Loader } from '../../connection/loader.js';
+import { paperPath } from '../../connection/writes.js';
+import { formatMoneyBriefly } from '../../format/locale.js';
+import { CHARGE_POLL_MS, CHARGES_SHOWN, INVOICES_POLL_MS } from '../../limits.js';
+import { button, check } from '../../parts/controls.js';
+import { element, setText } from '../../parts/element.js';
+import { askAndSend } from '../../parts/form_dialog.js';
+import { texts } from '../../texts/staff_texts.js';
+import { askToGiveUpCharges, inWords } from '../bill/card_charge.js';
+import { issueDue, readLacks } from '../bill/issuing.js';
+import { OpenWorkList } from '../frame/open_work.js';
+import { offerRestorePage } from '../frame/restore_notice.js';
+import { billTable, moneyOf, partyWords } from '../settlement/bill_tables.js';
+import { remind } from './reminders.js';
+import { sumOf } from './report_result.js';
+import { hasAgreedPart, stepFor } from './settling_steps.js';
+
+/** @typedef {import('./settling_steps.js').Step} Step */
+
+/** @type {Api.Work['kind'][]} */
+const CHANGES_BILLS = ['knocked_down', 'unknown_paddle', 'card_case', 'found_payment', 'postage'];
+
+export class OpenBills {
+  #model;
+  #onChange;
+  /** @type {Api.Sale | null} */
+  #sale = null;
+  /** @type {Step[]} */
+  #steps = [];
+  /** @type {Loader<Api.ChargePreview>} */
+  #preview = new Loader(answerAt((id) => `${chargesPath(id)}/preview`, 'due', ['due']),
+    { pauseMs: INVOICES_POLL_MS, onChange: () => this.#onChange(false) });
+  /** @type {Loader<Api.ChargeList>} */
+  #charges = new Loader(answerAt(chargesPath, 'charges', ['charges']), {
+    pauseMs: (list) => (list?.progress.pending ? CHARGE_POLL_MS : INVOICES_POLL_MS),
+    onChange: () => this.#readAgain(),
+  });
+  /** @type {Loader<Api.CardStatus>} */
+  #cards = new Loader(answerAt('api/cards', 'problems'),
+    { isQuiet: true, pauseMs: INVOICES_POLL_MS, onChange: () => this.#onChange(false) });
+  #charge = new StepBox('charge', texts.charging.chargeCards);
+  #agreed = check('agreed', texts.charging.chargeAgreedParts);
+  #mail = new StepBox('mail', texts.charging.mailBills);
+  #left = element('div', { className: 'note' });
+  #notes = element('ul', { className: 'party-notes data' });
+  #review = button(texts.charging.review, () => this.#ask(), 'button button-primary');
+  #promise = element('p', { className: 'note' }, texts.charging.nothingYet);
+  #progress = element('p', { role: 'status' });
+  #mailed = element('p', { role: 'status' });
+  #giveUp = button(texts.charging.giveUpAll,
+    () => askToGiveUpCharges(this.#sale?.id ?? '', undefined).then(() => this.#charges.refresh()));
+
+  root = element('section', { className: 'open-bills', hidden: true },
+    element('h3', {}, texts.charging.settleAll), this.#charge.root, this.#agreed.root,
+    this.#mail.root, this.#left, this.#notes, this.#review, this.#promise, this.#progress,
+    this.#mailed, this.#giveUp);
+
+  /**
+   * @param {Model} model
+   * @param {(areBillsOutdated: boolean) => void} onChange must call draw()
+   */
+  constructor(model, onChange) {
+    this.#model = model;
+    this.#onChange = onChange;
+    this.root.addEventListener('change', () => onChange(false));
+  }
+
+  /**
+   * Returns what is known about each open bill, by its bidder.
+   * @param {Api.Sale | null} sale
+   * @param {Api.Invoice[]} invoices without their lines
+   */
+  draw(sale, invoices) {
+    const { identity, clock, openWork } = this.#model;
+    if (sale?.id !== this.#sale?.id) this.#reset();
+    this.#sale = sale;
+    const hasCards = sale?.takes_cards
+      || openWork?.entries.some(({ kind }) => kind === 'pending_charge');
+    for (const loader of [this.#preview, this.#charges, this.#cards]) {
+      loader.follow(sale && hasCards ? sale.id : null);
+    }
+    const { due = [], restore } = this.#preview.data ?? {};
+    const cards = new Map(due.map((row) => [row.bidder, row]));
+    const charges = new Map(this.#charges.data?.charges.map((one) => [one.bidder, one]));
+    const options = {
+      chargesAgreedParts: this.#agreed.control.checked, hasMail: identity.ways.includes('email'),
+      now: clock.now(),
+    };
+    this.#steps = invoices.filter(({ balance }) => balance > 0).map((invoice) => (
+      stepFor(invoice, cards.get(invoice.bidder), charges.get(invoice.bidder), options)));
+    const mayCharge = identity.isOperator && restore === undefined;
+    this.#charge.draw(this.#stepsOf('charge'), mayCharge);
+    this.#mail.draw(this.#stepsOf('mail'), true);
+    this.#agreed.root.hidden = !mayCharge || !due.some(hasAgreedPart);
+    this.#left.replaceChildren(...[...lineOf(this.#stepsOf('asked'), texts.charging.askedLately),
+      ...lineOf(this.#stepsOf('unreachable'), texts.charging.unreachable)]);
+    this.#notes.replaceChildren(...[
+      this.#cards.data?.failing && texts.charging.failing,
+      restore?.searching && texts.charging.searching,
+      restore?.confirmed === false && texts.charging.afterRestore,
+      !identity.isOperator && !this.#charge.root.hidden && texts.charging.onlyOperators,
+    ].flatMap((words) => (words ? element('li', {}, words) : [])));
+    // Without the preview, a guest with a saved card would be taken for one who needs a mail.
+    const isKnown = !hasCards || this.#preview.state === 'current';
+    this.#review.hidden = !isKnown || this.#chosen.length === 0;
+    this.#promise.hidden = this.#review.hidden;
+    this.#drawProgress();
+    this.root.hidden = Boolean(sale?.rehearsal) || (hasCards && this.#preview.state === 'loading')
+      || (this.#steps.length === 0 && this.#progress.textContent === '');
+    return new Map(this.#steps.map((step) => [step.invoice.bidder, step]));
+  }
+
+  #reset() {
+    for (const box of this.root.querySelectorAll('input')) box.checked = box.defaultChecked;
+    setText(this.#mailed, '');
+  }
+
+  #readAgain() {
+    this.#preview.refresh();
+    this.#cards.refresh();
+    this.#model.openWork?.refresh();
+    this.#onChange(true);
+  }
+
+  /** @param {Step['action']} wanted */
+  #stepsOf(wanted) {
+    return this.#steps.filter(({ action }) => action === wanted);
+  }
+
+  get #chosen() { return [...this.#charge.chosen, ...this.#mail.chosen]; }
+
+  #drawProgress() {
+    const list = this.#charges.data;
+    this.#giveUp.hidden = !list?.progress.pending || !this.#model.identity.isOperator;
+    if (!list?.charges.length) {
+      setText(this.#progress, '');
+      return;
+    }
+    const { succeeded, failed, pending, given_up: givenUp, skipped } = list.progress;
+    const summary = skipped > 0 ? texts.charging.progressSkipped : texts.charging.progress;
+    setText(this.#progress, summary({
+      succeeded, failed, skipped, pending: pending + givenUp,
+      amount: moneyOf(list.total, list.currency),
+    }));
+  }
+
+  /** Sends the amounts that the user has seen, even if bills have changed since. */
+  async #ask() {
+    const sale = this.#sale;
+    const [charged, mailed] = [this.#charge.chosen, this.#mail.chosen];
+    if (sale === null) return;
+    if (this.#model.restore?.mustOfferPage && !await offerRestorePage(this.#model)) return;
+    const work = new OpenWorkList(this.#model, { isOfGuest: true });
+    const { entries = [] } = this.#model.openWork ?? {};
+    work.draw(sale, { entries: entries.filter(({ kind }) => CHANGES_BILLS.includes(kind)) });
+    const rows = [...charged, ...mailed].slice(0, CHARGES_SHOWN).map((step) => [
+      [element('span', { className: 'data' }, partyWords(step.invoice)),
+        element('small', { className: 'data' }, step.plan)], moneyOf(step.amount, sale.currency)]);
+    const growth = sale.open_lots ? texts.charging.openLots({ count: sale.open_lots })
+      : texts.charging.saleOpen;
+    const action = [this.#charge.summary, this.#mail.summary].filter(Boolean).join(' · ');
+    const issued = mailed.filter(({ issues }) => issues);
+    const reminded = mailed.flatMap(({ issues, invoice }) => (issues ? [] : invoice.account ?? []));
+    const isDone = await askAndSend({
+      title: texts.charging.settleAll, action, danger: charged.length > 0,
+      content: [
+        ...sale.state === 'CLOSED' ? [] : [growth], work.root,
+        billTable(texts.charging.settleAll, [texts.checkout.buyer, texts.invoice.amount], rows),
+        ...issued.length > 0 ? [...await readLacks(sale.id), texts.checkout.issueHint] : [],
+        ...charged.length > 0 ? [texts.charging.finalWarning] : [],
+      ],
+      // Each list is emptied as it is sent, so another press after an error sends only the rest.
+      send: async (_, onRetry) => {
+        await chargeCards(sale.id, charged.map(chargeOf), onRetry)
+          .catch((/** @type {unknown} */ error) => { throw inWords(error); });
+        charged.length = 0;
+        for (; issued.length > 0; issued.shift()) {
+          const path = paperPath(sale.id, 'invoices', issued[0].invoice.bidder);
+          await issueDue(issued[0].invoice, path, onRetry);
+        }
+        await remind(reminded, onRetry);
+        return true;
+      },
+    });
+    const count = mailed.length;
+    setText(this.#mailed, isDone && count > 0 ? texts.charging.mailed({ count }) : '');
+    this.#charges.refresh();
+    this.#readAgain();
+  }
+}
+
+/** A checkbox for one kind of step, with the number of its bills and their sum. */
+class StepBox {
+  #box;
+  #wordsOf;
+  #words = element('span');
+  #sum = element('span');
+  /** @type {Step[]} */
+  #steps = [];
+
+  /**
+   * @param {string} name
+   * @param {(values: {count: number}) => string} wordsOf
+   */
+  constructor(name, wordsOf) {
+    this.#box = check(name, '', true);
+    this.#wordsOf = wordsOf;
+    this.root = this.#box.root;
+    this.root.append(this.#words, this.#sum);
+  }
+
+  get chosen() {
+    const { checked, disabled } = this.#box.control;
+    return checked && !disabled ? [...this.#steps] : [];
+  }
+
+  get summary() {
+    return this.chosen.length === 0 ? '' : `${this.#words.textContent}: ${this.#sum.textContent}`;
+  }
+
+  /**
+   * @param {Step[]} steps
+   * @param {boolean} isAllowed
+   */
+  draw(steps, isAllowed) {
+    this.#steps = steps;
+    this.root.hidden = steps.length === 0;
+    this.#box.control.disabled = !isAllowed;
+    setText(this.#words, this.#wordsOf({ count: steps.length }));
+    setText(this.#sum, sumWords(steps));
+  }
+}
+
+/** @param {Step[]} steps */
+function sumWords(steps) {
+  return formatMoneyBriefly(sumOf(steps.map(({ amount }) => amount)), steps[0]?.invoice.currency);
+}
+
+/**
+ * @param {Step[]} steps
+ * @param {(values: {count: number}) => string} wordsOf
+ */
+function lineOf(steps, wordsOf) {
+  return steps.length === 0 ? [] : [element('p', { className: 'unsettled' },
+    element('span', {}, wordsOf({ count: steps.length })), element('span', {}, sumWords(steps)))];
+}
+
+/** @param {Step} step */
+function chargeOf({ invoice: { account }, amount, balance }) {
+  return { account: account ?? 0, amount, ...amount < balance && { balance } };
+}
