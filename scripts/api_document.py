@@ -20,6 +20,20 @@ PARTS = Path(__file__).resolve().parent.parent / "services/contract/api"
 METHODS = ("get", "post", "put", "patch", "delete")
 # Several parts can add to these objects. Any other name can occur in only one part.
 SHARED = {"paths", "webhooks", "components", "schemas", "parameters", "headers", "responses"}
+# The name and description of each status's response. All have the form of the response `Problem`.
+REFUSALS = {
+    400: ("Invalid", "A field, parameter or header is missing or has an unusable value."),
+    401: ("Unauthorized", "The credential is missing or not valid."),
+    403: ("Forbidden", "The caller lacks the right, or the server does not serve this client."),
+    404: ("NotFound", "The request refers to something that this server does not have."),
+    409: ("Conflict", "The current state does not allow the request. `code` says why."),
+    410: ("Gone", "The link or code can no longer be used, or the picture was removed."),
+    412: ("Changed", "The state has changed since the caller has read it."),
+    413: ("TooLarge", "The body is too large."),
+    415: ("NotAnImage", "The body is not a picture in WebP or JPEG."),
+    422: ("KeyReused", "The `Idempotency-Key` belongs to another request."),
+    429: ("TooMany", "The caller has reached a limit on requests. Try again later."),
+}
 
 
 def object_in(parent: Object, name: str) -> Object:
@@ -71,8 +85,37 @@ def inherit_properties(schemas: Object) -> None:
         schema["properties"] = {**kept, **object_in(schema, "properties")}
 
 
+def implied_refusals(method: str, path: str, operation: Object) -> list[int]:
+    """The statuses that follow from what an operation declares. Its part lists any others."""
+    parameters = [str(one.get("$ref")) for one in objects_in(operation, "parameters")]
+    applies = {
+        400: True,
+        401: any(objects_in(operation, "security")),
+        403: path not in ("/livez", "/readyz"),  # only these are served to every client
+        404: "{" in path,
+        409: method != "GET",
+        412: any(one.endswith(("/IfMatch", "/IfPaperMatches")) for one in parameters),
+        413: "requestBody" in operation,
+        422: takes_key(method, operation),
+        429: path.startswith(("/api/", "/auction.")),
+    }
+    return [status for status in applies if applies[status]]
+
+
+def add_refusals(document: Object) -> None:
+    shared = object_in(object_in(document, "components"), "responses")
+    for name, description in REFUSALS.values():
+        shared[name] = {**object_in(shared, "Problem"), "description": description}
+    for method, path, operation in operations(document):
+        responses = object_in(operation, "responses")
+        for status in implied_refusals(method, path, operation):
+            responses.setdefault(
+                str(status), {"$ref": f"#/components/responses/{REFUSALS[status][0]}"})
+        operation["responses"] = dict(sorted(responses.items()))
+
+
 def joined() -> Object:
-    """The parts as one document, with the headers that operations have without declaring them."""
+    """The parts as one document, with the headers and refusals that operations do not declare."""
     document: Object = {}
     for file in sorted(PARTS.glob("*.json"), key=lambda one: (one.stem != "common", one)):
         try:
@@ -84,6 +127,7 @@ def joined() -> Object:
         if takes_key(method, operation):
             key: Value = {"$ref": "#/components/parameters/Idempotency"}
             operation["parameters"] = [*objects_in(operation, "parameters"), key]
+    add_refusals(document)
     return document
 
 

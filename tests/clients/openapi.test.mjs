@@ -31,10 +31,7 @@ async function run(program, args, environment = {}) {
 test('the linter of Redocly has nothing to say about the description', async () => {
   const config = await createConfig({
     extends: ['recommended'],
-    rules: {
-      'info-license': 'off',
-      'operation-4xx-response': 'off', // `default` describes all errors
-    },
+    rules: { 'info-license': 'off' },
   });
   const problems = await lintFromString({ source: API_TEXT, config });
   // Only documents of programs for release 0.1 refer to these two.

@@ -16,7 +16,6 @@ from harness.accounts import Person, people
 from harness.fake_stripe import start_fake_stripe
 from harness.gavel_process import OPERATOR, ROOT, Platform, free_port
 from harness.health import wait_verdict
-from harness.health import wait_verdict
 from harness.http_client import Answer, call
 from harness.openapi import ACCEPT, Description
 from harness.images import image_file

@@ -18,6 +18,8 @@ JOIN_DOCUMENT = Path(__file__).resolve().parents[3] / "scripts/api_document.py"
 METHODS = ("get", "post", "put", "patch", "delete")
 # What the description tells clients to send. Without it, errors have the form that old clients know.
 ACCEPT = {"Accept": "application/json, application/problem+json"}
+# The HTTP server refuses a request with these before it knows the operation.
+BEFORE_ROUTING = {405, 408, 413, 414, 415, 421, 431}
 
 
 def _closed(part: Any) -> Any:
@@ -62,16 +64,19 @@ class Description:
         self.validator(schema).validate(value)
         self._note("", schema, value)
 
+    def response(self, method: str, path: str, status: int) -> dict | None:
+        """None unless the operation declares the status. `default` covers no refusal of its own."""
+        responses = self.operations[method, path]["responses"]
+        is_general = status >= 500 or status in BEFORE_ROUTING
+        described = responses.get(str(status), responses.get("default") if is_general else None)
+        return None if described is None else self.resolve(described)
+
     def check(self, method: str, path: str, answer: Answer) -> None:
         """Raises AssertionError unless the answer is as described for this route."""
         where = f"{method} {path}: {answer}"
         self.checked.add((method, path))
-        responses = self.operations[method, path]["responses"]
-        described = responses.get(str(answer.status))
-        if described is None and answer.status >= 400:
-            described = responses.get("default")
+        described = self.response(method, path, answer.status)
         assert described is not None, f"{where}: the status is not described"
-        described = self.resolve(described)
         for name, header in described.get("headers", {}).items():
             if self.resolve(header).get("required"):
                 assert name.lower() in answer.headers, f"{where}: there is no header {name}"

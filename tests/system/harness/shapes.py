@@ -128,12 +128,13 @@ def _mismatches(samples: Iterable[Sample]) -> list[str]:
 
 
 def _reasons(sample: Sample) -> Iterator[str]:
-    responses = _api().operations[sample.method, sample.path]["responses"]
-    is_error = sample.status >= 400
-    described = responses.get(str(sample.status), responses.get("default", {}) if is_error else {})
-    content = _api().resolve(described).get("content", {})
+    described = _api().response(sample.method, sample.path, sample.status)
+    if described is None:
+        yield "$: the operation does not declare this status"
+        return
+    content = described.get("content", {})
     schemas = [content[sample.media]["schema"]] if sample.media in content else []
-    if is_error and sample.media == "application/json":
+    if sample.status >= 400 and sample.media == "application/json":
         schemas += PLAIN_ERRORS
     if not schemas:
         yield f"$: no {sample.media} is described for this status"

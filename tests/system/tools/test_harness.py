@@ -97,6 +97,10 @@ class Cases(MachinesTest):
         for name in ("Lamp", "Vase"):
             gavel.create(name, headers=OPERATOR)
 
+    def test_undeclared_status(self):
+        del shapes._api().operations["GET", "/api/auctions/{auction_id}"]["responses"]["404"]
+        self.machine().call("GET", "/api/auctions/999")
+
     def test_allowed(self):
         self.allow_fault("refuses a mail: 550", "the mailbox does not exist")
         self.test_refused_mail()
@@ -153,6 +157,10 @@ class Faults(unittest.TestCase):
     def test_a_response_with_an_undescribed_member_fails_once(self):
         self.assert_ends("Cases.test_undescribed_member", 1, "1 faults",
                          r"response: POST /api/auctions 201: \$.auction: .*'description'")
+
+    def test_a_refusal_that_its_operation_does_not_declare_fails(self):
+        self.assert_ends("Cases.test_undeclared_status", 1, "1 faults",
+                         "404: .*does not declare this status")
 
     def test_only_a_matching_exception_allows_a_fault(self):
         self.assert_ends("Cases.test_allowed", 0)
