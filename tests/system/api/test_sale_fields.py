@@ -103,10 +103,11 @@ class SaleFields(SystemTest):
             self.assert_answer(answer, 400)
             self.assertRegex(answer.json["error"], f"^{first} ")
 
-    def test_the_manual_has_each_field_of_a_sale_and_the_present_format(self) -> None:
-        section = (ROOT / "docs/sales.md").read_text().split("\n## Sales\n")[1].split("\n#")[0]
-        first_cells = " ".join(re.findall(r"^\|[^|]*", section, re.MULTILINE))
-        self.assertCountEqual(re.findall(r"`(\w+)`", first_cells), self.properties("NewSale"))
+    def test_each_field_of_a_sale_has_a_description(self) -> None:
+        self.assertEqual([name for name, field in self.properties("NewSale").items()
+                          if not field.get("description")], [])
+
+    def test_the_manual_has_the_present_format(self) -> None:
         [version] = re.findall(r"format (\d+)", run_gavel("--version").stdout)
         self.assertTrue(f" | {version} | " in (ROOT / "docs/upgrading.md").read_text(),
                         f"no table of docs/upgrading.md has a feature of format {version}")
