@@ -108,9 +108,11 @@ def add_refusals(document: Object) -> None:
         shared[name] = {**object_in(shared, "Problem"), "description": description}
     for method, path, operation in operations(document):
         responses = object_in(operation, "responses")
+        default = object_in(responses, "default")
         for status in implied_refusals(method, path, operation):
-            responses.setdefault(
-                str(status), {"$ref": f"#/components/responses/{REFUSALS[status][0]}"})
+            common: Value = {"$ref": f"#/components/responses/{REFUSALS[status][0]}"}
+            # An operation that describes its own errors has that form with each status.
+            responses.setdefault(str(status), default if "content" in default else common)
         operation["responses"] = dict(sorted(responses.items()))
 
 
