@@ -18,11 +18,6 @@ export async function createAuction(fields, onRetry, key) {
   return (await write('POST', 'api/auctions', fields, onRetry, key)).answer;
 }
 
-// Possible until the first bid. fields: those that change.
-export async function editAuction(auctionId, fields, onRetry) {
-  return (await write('PATCH', auctionPath(auctionId), fields, onRetry)).answer;
-}
-
 // bid: { bidder, amount } or { bidder, max_amount }.
 export function placeBid(auctionId, bid, onRetry) {
   return sendAction(auctionId, 'bid', bid, onRetry);

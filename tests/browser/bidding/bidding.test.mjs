@@ -40,23 +40,19 @@ scenario('the buttons name the next amounts, and one press bids', async (dashboa
   await eventually(async () => assert.deepEqual(await labels(), ['Bid $72', 'Bid $74', 'Bid $76']));
 });
 
-test('the next amounts are above any price, and follow the increments', async () => {
-  const { nextBids } = await import('../../../frontend/static/state/next_bids.js');
-  const next = (price, fields = {}) => nextBids(
-    { current_bid: price, currency: null, rules: null, ...fields }, 3);
-  assert.deepEqual(next(0.5), [0.55, 0.6, 0.65]);
-  assert.deepEqual(next(7.03), [7.1, 7.2, 7.3]);
-  assert.deepEqual(next(412.5), [415, 420, 425]);
-  assert.deepEqual(next(1_000.0001), [1_025, 1_050, 1_075]);
-  assert.deepEqual(next(99_999_999_999), [100_000_000_000]);
-  assert.deepEqual(next(100_000_000_000), []);
+test('the next amount is above any price, and follows the increments', async () => {
+  const { nextBid } = await import('../../../frontend/static/state/next_bids.js');
+  const next = (price, fields = {}) => nextBid(
+    { current_bid: price, currency: null, rules: null, ...fields });
+  assert.deepEqual([0.5, 7.03, 412.5, 1_000.0001, 99_999_999_999, 100_000_000_000].map((price) => next(price)),
+    [0.55, 7.1, 415, 1_025, 100_000_000_000, null]);
   const rules = (least, increments) => ({ rules: { min_next_bid: least, increments } });
-  assert.deepEqual(next(4.9, rules(5.15, 'ebay')), [5.15, 5.65, 6.15]);
-  assert.deepEqual(next(9, rules(9, [{ below: 10, step: 1 }, { step: 2.5 }])), [9, 10, 12.5]);
-  assert.deepEqual(next(1_000, { currency: 'JPY', ...rules(1_001, null) }), [1_025, 1_050, 1_075]);
+  assert.equal(next(4.9, rules(5.15, 'ebay')), 5.15);
+  assert.equal(next(9, rules(9, [{ below: 10, step: 1 }, { step: 2.5 }])), 9);
+  assert.equal(next(1_000, { currency: 'JPY', ...rules(1_001, null) }), 1_025);
   for (let exponent = -4; exponent < 11; exponent += 0.01) {
     const price = Math.round(10 ** exponent * 10_000) / 10_000;
-    const [first] = next(price);
+    const first = next(price);
     assert.ok(first > price, `${first} after ${price}`);
     assert.ok(first <= price * 1.11 + 0.05, `${first} after ${price}`);
     assert.equal(Math.round(first * 10_000) / 10_000, first);

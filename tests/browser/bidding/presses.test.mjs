@@ -58,14 +58,12 @@ scenario('a double tap on “Other amount” places no bid', async (dashboard, g
   await page.touchscreen.tap(...place);
   await page.touchscreen.tap(...place);
   assert.deepEqual(await writes(), []);
-  await expectCount(sale.locator('[name="amount"]:focus'), 1);
+  await expectCount(sale.locator('[name="amount"]:visible'), 1);
 
-  // The same tap counts once the guest has had time to see what is there.
-  await page.clock.runFor(500);
-  await page.touchscreen.tap(...place);
   await page.clock.resume();
-  await expectText(dashboard.standing, /^You lead at \$120/);
-  assert.deepEqual(await writes(), ['bid']);
+  await button(sale, 'Cancel').tap();
+  await expectCount(sale.locator('[name="amount"]:visible'), 0);
+  assert.deepEqual(await writes(), []);
 }, ON_A_PHONE);
 
 scenario('a new dialog ignores a tap, but looks the same and takes keys', async (dashboard, gavel) => {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { chooseMethod, STATUS } from '../harness/checkout_page.mjs';
+import { chooseMethod, settleOpenBills, STATUS } from '../harness/checkout_page.mjs';
 import { eventually, expectCount, expectValue } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { openCardRoom } from '../houses/card_room.mjs';
@@ -124,11 +124,14 @@ test('a card is charged only a part of its bill', async (t) => {
 
   await t.test('if a refund has reopened the rest, or the operator asks for all agreed parts', async () => {
     await otto.go(room.at('charges'));
-    await otto.shows('.charges', '1 card: €70.00', 'Cai', 'Another €40.00 is open because of');
+    await otto.shows('.open-bills', 'Charge 1 saved card', '€70');
+    await otto.shows('.party-list', 'Bob', 'Agreed to €200');
+    await otto.press('Review');
+    await otto.shows('dialog', 'Cai', 'Another €40.00 is open because of', '€70.00');
+    await otto.confirm('Cancel');
     await otto.part('[name="agreed"]').check();
     await otto.inspect('agreed-parts');
-    await otto.press('Charge €270.00 to 2 cards');
-    await otto.confirm('Charge €270.00 to 2 cards');
+    await settleOpenBills(otto, 'Charge 2 saved cards: €270');
     await eventually(async () => assert.deepEqual(
       [(await room.invoiceOf(bob)).balance, (await room.invoiceOf(cai)).balance], [195, 40]));
   });
@@ -169,11 +172,11 @@ test('a guest', async (t) => {
     assert.equal((await room.invoiceOf(ann)).total, 178.5);
   });
 
-  await t.test('sees the total of each button that bids', async () => {
+  await t.test('sees the total of the button that bids', async () => {
     const lot = await room.operator.createAuction(
       { sale_id: id, name: 'Vase', starting_bid: 100, increments: 10 });
     await ann.go(`#/auctions/${lot.id}`);
-    await ann.shows('.bid-box', '€110, €132 with');
+    await ann.shows('.bid-bar', 'Bid €100', '€120 with');
   });
 
   await t.test('is told that no card was saved only if Stripe says so', async () => {

@@ -58,6 +58,16 @@ export async function chooseOnLine(page, words, action) {
  * @param {'collects' | 'prints'} name
  */
 export async function switchOff(page, name) {
-  await part(page, '.page-actions > .menu > summary').click();
+  await page.locator('.party-details > .fold').evaluateAll(
+    (folds) => folds.forEach((fold) => { fold.open = true; }));
   await part(page, `[name="${name}"]`).uncheck();
+}
+
+/**
+ * Reviews the open bills, and confirms.
+ * @param {string} action the words of the dialog's button
+ */
+export async function settleOpenBills(desk, action) {
+  await desk.press('Review');
+  await desk.confirm(action);
 }

@@ -328,7 +328,7 @@ export class DashboardPage {
     const field = this.sale.getByLabel(label, { exact: true });
     await this.sale.locator('.bid-box:not([aria-busy="true"])').waitFor();
     if (!await field.isVisible()) {
-      await this.sale.getByRole('button', { name: /^(Other amount|Raise)/ }).click();
+      await this.sale.getByRole('button', { name: /^(Other amount|Set a maximum|Raise)/ }).click();
     }
     await field.fill(amount);
     await this.sale.locator('.bid-form .button').click();

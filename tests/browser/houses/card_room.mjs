@@ -3,9 +3,9 @@
 import { CARDS, startFakeStripe } from '../servers/fake_stripe.mjs';
 import { GalaRoom } from './gala_room.mjs';
 
-export async function openCardRoom(t, browser) {
+export async function openCardRoom(t, browser, environment = {}) {
   const fake = await startFakeStripe();
-  const room = await GalaRoom.open(t, browser, 'en-GB', fake.env);
+  const room = await GalaRoom.open(t, browser, 'en-GB', { ...fake.env, ...environment });
   t.after(() => fake.close());
   const path = `/api/sales/${room.sale.id}`;
   await room.operator.request('PATCH', path, { card_limit: 500 });

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { chooseMethod, openBill, PAY } from '../harness/checkout_page.mjs';
+import { chooseMethod, openBill, PAY, settleOpenBills } from '../harness/checkout_page.mjs';
 import { eventually, expectCount, expectText, expectValue } from '../harness/expect.mjs';
 import { countPages, PHONE } from '../harness/inspection.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
@@ -126,15 +126,17 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
 
   await t.test('the lots close, and the operator confirms all charges once', async () => {
     for (const lot of lots) await operator.request('POST', `/api/auctions/${lot.id}/close`, {});
-    await olga.go(staffPage('charges'));
-    await olga.shows('.charges', '3 cards: €330.00', 'Ann', '5556', '€110.00', 'Bea', 'Cai');
+    await olga.go(staffPage('checkout'));
+    await olga.shows('.open-bills', 'Charge 3 saved cards', '€330');
+    await olga.press('Review');
+    await olga.shows('dialog', 'Ann', '5556', '€110.00', 'Bea', 'Cai');
     fake.delayMs = 300;
-    await olga.press('Charge €330.00 to 3 cards');
-    await olga.confirm('Charge €330.00 to 3 cards');
-    await olga.shows('.charges', 'Charged: 1 card, €110.00. 2 have failed. None is under way.',
-      'Bea', 'The card was declined', 'stolen_card', 'Cai', 'wants the guest to confirm', 'Ann', 'Charged');
+    await olga.confirm('Charge 3 saved cards: €330');
+    await olga.shows('.open-bills', 'Charged: 1 card, €110.00. 2 have failed. None is under way.');
+    await olga.shows('.party-list', 'Bea', 'The card was declined', 'stolen_card', 'Charge failed',
+      'Cai', 'wants the guest to confirm');
     fake.delayMs = 0;
-    await olga.shows('.charges', 'No card is ready to be charged');
+    await expectCount(olga.part('.open-bills [name="charge"]'), 0);
     await olga.inspect('charges-results');
     await olga.go(staffPage('overview'));
     await olga.shows('.work-list', '2 saved cards could not be charged');
@@ -239,13 +241,14 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
       await expectCount(guest.part('.own-paper .button-primary'), 0);
     }
     await guests.Ann.inspect('waiting-for-postage');
-    await olga.go(staffPage('charges'));
-    await olga.shows('.charges', 'No card is ready', '2 bills are waiting for the postage',
-      'Ann', 'The postage must be set first', 'Cai', 'has not chosen');
+    await olga.go(staffPage('checkout'));
+    await olga.shows('.party-list', 'To send 2', 'Ann', 'The postage must be set first');
+    await olga.shows('.party-list', 'Cai', 'has not chosen');
+    await expectCount(olga.part('.open-bills [name="charge"]'), 0);
   });
 
   await t.test('the desk sets the postage, and neither it nor a line is a gift', async () => {
-    await olga.follow('Set the postage');
+    await olga.follow('Parcels');
     await olga.shows('.parcels', 'Ann', '1. Clock', '4. Vase', '2 <b>Ann Road', 'Cai', 'not chosen');
     for (const [name, amount] of [['Ann', '6.50'], ['Bea', '0']]) {
       await olga.press('Set the postage', parcelOf(name));
@@ -253,9 +256,11 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
       await olga.confirm('Save');
     }
     await olga.shows('.parcels', '2 unpaid bills have their postage, but no invoice');
-    await olga.press('Issue all invoices');
+    await olga.openPage('Checkout');
+    await olga.chooseMore('Issue all invoices');
     await olga.confirm('Issue');
-    await olga.shows('.parcels', 'Documents issued: 2. 1 bill was left out');
+    await olga.shows('.party-status', 'Documents issued: 2. 1 bill was left out');
+    await olga.follow('Parcels');
     await olga.press('Collect', parcelOf('Cai'));
     await olga.confirm('Save');
     await guests.Ann.page.getByRole('button', { name: 'Pay €162.50 by card' }).waitFor();
@@ -276,10 +281,9 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await expectValue(olga.dialog.getByLabel('Method'), 'transfer');
     await olga.confirm('Cancel');
     await room.api('POST', `invoices/${guests.Cai.number}/payments`, { amount: 96, method: 'cash' });
-    await olga.go(staffPage('charges'));
-    await olga.press('Charge €162.50 to 1 card');
-    await olga.confirm('Charge €162.50 to 1 card');
-    await olga.shows('.charges', 'Charged: 1 card');
+    await olga.part('.page-actions .text-button').click();
+    await settleOpenBills(olga, 'Charge 1 saved card: €162.50');
+    await olga.shows('.open-bills', 'Charged: 1 card');
     for (const name of ['Ann', 'Bea']) {
       const { delivery, gift_receipts: receipts } = await bill(name);
       assert.deepEqual([delivery.state, receipts], ['to_send', undefined], name);
@@ -373,8 +377,7 @@ test('at the checkout one deliberate press charges the card, and then hands the 
 
   fake.paused = { calls: ['paymentIntents.create'] };
   await room.api('POST', 'charges', { charges: [{ account: numbers[1], amount: 80 }] });
-  await clerk.go(staffPage('charges'));
-  await clerk.page.getByRole('alert').getByText(room.texts.charging.failing).waitFor();
-  await clerk.shows('.charges', '1 skipped, 1 failed');
+  await clerk.part('.page-actions .text-button').click();
+  await clerk.shows('.open-bills', room.texts.charging.failing, '1 skipped, 1 failed');
   assert.deepEqual(room.problems, []);
 });

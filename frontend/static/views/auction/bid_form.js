@@ -43,7 +43,8 @@ export class BidForm {
   #cardLink;
   #live = element('a', { className: 'button' });
   #other = button('', () => this.#openForm(true), 'button bid-other');
-  #cancel = button(texts.shell.cancel, () => this.#openForm(false), 'button button-quiet');
+  // On a phone it appears under the finger that has opened the form.
+  #cancel = guarded(button(texts.shell.cancel, () => this.#openForm(false), 'button button-quiet'));
   #form;
   #guest = element('input', {
     name: 'guest', autocomplete: 'off', maxLength: 255, placeholder: texts.bid.guest,

@@ -42,8 +42,9 @@ export function stepFor(invoice, card, charge, { chargesAgreedParts, hasMail, no
   const obstacle = card?.obstacle ? reasonWords(card.obstacle, card.decline_code) : '';
   const step = {
     invoice, balance, amount: balance, plan: '', state: stateOf(invoice, card, charge, now),
-    problem: hasResult && card?.obstacle !== 'above_consent' ? resultWords(charge) : obstacle,
+    problem: hasResult ? resultWords(charge) : obstacle,
   };
+  if (card && hasAgreedPart(card)) step.problem = ''; // its state says so
   if (charge?.status === 'pending' || card?.obstacle === 'charge_pending') {
     return { ...step, action: 'wait', problem: '' };
   }

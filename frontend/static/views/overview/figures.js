@@ -167,7 +167,7 @@ export class Figures {
     const without = offered.length - length;
     const link = without === 0 || !this.#model.identity.isOperator ? null : {
       words: texts.overview.without({ count: formatWhole(without) }),
-      href: saleHash(id, 'lots', { sort: 'bids' }),
+      href: saleHash(id, 'lots', { show: 'unbid' }),
     };
     this.#lots.draw(texts.overview.lotsWithBids, formatWhole(length), link ? `${all} ·` : all,
       link);

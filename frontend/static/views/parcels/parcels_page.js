@@ -10,9 +10,7 @@ import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { dataText, Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
-import { askToIssueAll } from '../bill/issuing.js';
 import { PageSale, partyHash } from '../frame/page_sale.js';
-import { offerRestorePage } from '../frame/restore_notice.js';
 import { lineWords, moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { choiceButtons, sentWords } from '../settlement/delivery.js';
 import { clearPapers, printPapers, saleWords, textBlock } from '../settlement/papers.js';
@@ -34,11 +32,9 @@ export class ParcelsPage {
   /** @type {Buyer[] | null} null until they are read */
   #buyers = null;
   #isAsking = false;
-  #notInvoiced = element('p', { className: 'note', hidden: true });
-  #issue = Object.assign(button(texts.checkout.issueAll, () => this.#issueAll()), { hidden: true });
-  #invoicing = element('div', { className: 'parcels-invoicing' },
-    this.#notInvoiced, this.#issue, statusLine());
-  #issued = new FormStatus(this.#invoicing);
+  #notInvoiced = element('p', { className: 'note' });
+  #messages = element('div', {}, this.#notInvoiced, statusLine());
+  #status = new FormStatus(this.#messages);
   #empty = element('p', { className: 'empty', hidden: true, textContent: texts.parcels.none });
   #table = new Table(texts.parcels.title, [
     { name: texts.checkout.buyer, isHeader: true }, { name: texts.operators.lots },
@@ -48,7 +44,7 @@ export class ParcelsPage {
 
   actions = button('', () => this.#print());
   root = element('div', { className: 'view sheet parcels' },
-    this.#invoicing, this.#empty, this.#table.root);
+    this.#messages, this.#empty, this.#table.root);
 
   /** @param {Model} model */
   constructor(model) {
@@ -84,15 +80,8 @@ export class ParcelsPage {
     const untold = (buyers ?? []).filter(({ delivery, balance, needs_issue: isChanged }) => (
       delivery.state === 'to_send' && balance > 0 && isChanged)).length;
     setText(this.#notInvoiced, texts.parcels.notInvoiced({ count: untold }));
-    for (const part of [this.#notInvoiced, this.#issue]) part.hidden = untold === 0;
-    if (buyers === null) this.#issued.show('');
-  }
-
-  async #issueAll() {
-    if (this.#model.restore?.mustOfferPage && !await offerRestorePage(this.#model)) return;
-    await this.#issued.follow(() => askToIssueAll(this.#sale.id ?? '', 'invoices',
-      texts.checkout.issueAll, () => this.#buyers ?? []), (words) => words);
-    this.#afterDialog();
+    this.#notInvoiced.hidden = untold === 0;
+    if (buyers === null) this.#status.show('');
   }
 
   /** The buyers whose parcel is paid, and can go to the post. */
@@ -171,7 +160,7 @@ export class ParcelsPage {
   async #ask(path, ask) {
     if (this.#isAsking) return;
     this.#isAsking = true;
-    this.#issued.show('');
+    this.#status.show('');
     try {
       /** @type {{answer: Api.OneInvoice, tag: string | null}} */
       const { answer: { invoice }, tag } = await readTagged(path);
@@ -179,7 +168,7 @@ export class ParcelsPage {
       this.#afterDialog();
     } catch (error) {
       assertRequestError(error);
-      this.#issued.showError(error);
+      this.#status.showError(error);
     } finally {
       this.#isAsking = false;
     }

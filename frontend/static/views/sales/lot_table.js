@@ -1,9 +1,9 @@
-// The lots of a sale in a table, in which operators sort, find and select them.
+// The lots of a sale in a table, in which operators filter, find and select them.
 
 import { formatPrice, formatTime, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { TABLE_LOTS, TEXT_SHOWN } from '../../limits.js';
-import { button, check, select, textInput } from '../../parts/controls.js';
+import { button, check, textInput } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { showStatus, statusLine } from '../../parts/form_status.js';
@@ -12,29 +12,15 @@ import { pictureOf } from '../../parts/picture.js';
 import { hashOf } from '../../parts/router.js';
 import { Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
-import { countedBids, hasBids, isOpen } from '../../state/auction.js';
+import { hasBids, isOpen } from '../../state/auction.js';
 import { byCatalogue, matcher } from '../../state/list_order.js';
 import { isPaused, isScheduled } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
-import { language } from '../../texts/texts.js';
 import { stageOf, stateOf } from '../auction/auction_card.js';
 import { isEditable } from '../auction/lot_actions.js';
 import { askToChange, askToWithdraw, withdrawalWords } from './lot_changes.js';
 import { saleHash } from '../frame/page_sale.js';
 import { lotsOf } from '../frame/sale_field.js';
-
-const collator = new Intl.Collator(language, { numeric: true });
-
-/** @type {Record<string, [string, (a: Lot, b: Lot) => number]>} */
-const SORTS = {
-  number: [texts.staff.number, () => 0],
-  name: [texts.selling.name, (a, b) => collator.compare(a.name, b.name)],
-  category: [texts.selling.category, (a, b) => collator.compare(a.category, b.category)],
-  start: [texts.selling.start, (a, b) => a.starting_bid - b.starting_bid],
-  price: [texts.list.price, (a, b) => priceOf(b) - priceOf(a)],
-  bids: [texts.staff.fewestBids, (a, b) => countedBids(a) - countedBids(b)],
-  end: [texts.selling.end, (a, b) => a.closing_time - b.closing_time],
-};
 
 /** @type {Record<string, [string, (lot: Lot) => boolean]>} */
 const FILTERS = {
@@ -42,6 +28,7 @@ const FILTERS = {
   timed: [texts.staff.timed, (lot) => !lot.live],
   live: [texts.staff.live, (lot) => Boolean(lot.live)],
   bare: [texts.staff.noPicture, (lot) => lot.images.length === 0],
+  unbid: [texts.staff.noBids, (lot) => !isScheduled(lot) && !hasBids(lot)],
 };
 
 export class LotTable {
@@ -55,9 +42,8 @@ export class LotTable {
   /** @type {Set<string>} */
   #selected = new Set();
   #most = TABLE_LOTS;
-  #search = new Field(texts.list.search, textInput('search', { type: 'search' }));
-  #sort = new Field(texts.list.sort, select('sort',
-    Object.fromEntries(Object.entries(SORTS).map(([name, [words]]) => [name, words]))));
+  #search = new Field(texts.list.search,
+    textInput('search', { type: 'search', placeholder: texts.list.search }));
   #filter = new ListFilter(FILTERS, () => this.draw());
   #selectAll = check('all', texts.staff.selectAll);
   #count = element('span', { className: 'summary-note' });
@@ -84,24 +70,22 @@ export class LotTable {
   constructor(model, edit) {
     this.#model = model;
     this.#edit = edit;
-    for (const { control } of [this.#search, this.#sort]) {
-      control.addEventListener('input', () => this.draw());
-    }
+    this.#search.control.addEventListener('input', () => this.draw());
     this.#selectAll.control.addEventListener('change', () => {
       const { checked } = this.#selectAll.control;
       this.#selected = new Set(checked ? this.#found.map(({ id }) => id) : []);
       this.draw();
     });
     this.root = element('section', { className: 'panel' },
-      this.#filter.root, element('div', { className: 'filters' }, this.#search.root, this.#sort.root),
+      this.#filter.root,
       element('div', { className: 'sale-actions' },
-        this.#selectAll.root, this.#count, ...this.#buttons, this.#status),
+        this.#selectAll.root, this.#count, ...this.#buttons, this.#search.root, this.#status),
       this.#table.root, this.#more);
   }
 
-  /** @param {string} name a key of SORTS; another name changes nothing */
-  sortBy(name) {
-    if (Object.hasOwn(SORTS, name)) this.#sort.control.value = name;
+  /** @param {string} name a key of FILTERS; another name changes nothing */
+  filterBy(name) {
+    if (Object.hasOwn(FILTERS, name)) this.#filter.choice.value = name;
   }
 
   /** @param {string} saleId */
@@ -117,9 +101,7 @@ export class LotTable {
   draw() {
     this.#all = lotsOf(this.#model, this.#saleId);
     this.root.hidden = this.#all.length === 0;
-    const [, compare] = SORTS[this.#sort.value];
-    this.#found = this.#filter.apply(this.#all).filter(matcher(this.#search.value))
-      .sort((a, b) => compare(a, b) || byCatalogue(a, b));
+    this.#found = this.#filter.apply(this.#all).filter(matcher(this.#search.value)).sort(byCatalogue);
     this.#table.show(this.#found.slice(0, this.#most).map((lot) => this.#row(lot)));
     this.#more.hidden = this.#found.length <= this.#most;
     const { length } = this.#chosen;
@@ -174,7 +156,7 @@ export class LotTable {
         element('span', { className: 'lot-thumbnail' }, pictureOf(lot.images[0]?.small)),
         element('div', {}, link, element('small', { className: 'data' }, facts)),
         lot.live ? element('span', { className: 'chip' }, texts.staff.live) : ''),
-      formatPrice(priceOf(lot) || lot.starting_bid, currency),
+      formatPrice(lot.rules?.price ?? lot.current_bid, currency),
     ], id === this.editedId ? 'edited' : '');
   }
 
@@ -187,11 +169,6 @@ export class LotTable {
     this.draw();
     this.#selectAll.control.focus();
   }
-}
-
-/** @param {Lot} lot */
-function priceOf(lot) {
-  return hasBids(lot) ? lot.rules?.price ?? lot.current_bid : 0;
 }
 
 /** @param {Lot} lot */

@@ -42,7 +42,7 @@ export class LotsPage {
   /** @param {import('../frame/page_sale.js').Address} address */
   open(address) {
     this.#sale.open(address);
-    this.#table.sortBy(address.query.get('sort') ?? '');
+    this.#table.filterBy(address.query.get('show') ?? '');
     this.#editor.open(address.query.get('lot'));
     this.draw();
   }

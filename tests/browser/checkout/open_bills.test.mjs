@@ -1,0 +1,86 @@
+// The checkout's list of bills, and the action that charges and mails all open ones.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { settleOpenBills } from '../harness/checkout_page.mjs';
+import { eventually, expectCount, expectEqual } from '../harness/expect.mjs';
+import { scenarios } from '../harness/scenarios.mjs';
+import { openCardRoom } from '../houses/card_room.mjs';
+import { MailServer } from '../servers/mail_server.mjs';
+
+const { browser } = scenarios({ launch: () => ({ dispose() {} }) });
+
+test('the open bills', async (t) => {
+  const mails = await MailServer.launch();
+  const room = await openCardRoom(t, browser(), { MAIL_URL: mails.url });
+  t.after(() => mails.close());
+  await room.api('POST', 'items', { name: 'Roof' });
+  const giver = async (name, amount, { consent, hasEmail = true } = {}) => {
+    const guest = await room.operator.invite(name, null);
+    if (hasEmail) {
+      await room.operator.request('PUT', `/api/accounts/${guest.number}/email`,
+        { email: `${name.toLowerCase()}@example.org` });
+    }
+    if (consent) await room.saveCard(guest, consent);
+    await guest.request('POST', `${room.path}/items/1/orders`, { amount });
+    return guest;
+  };
+  const ann = await giver('Ann', 400, { consent: 500 });
+  await giver('Bob', 300, { consent: 100 });
+  const cai = await giver('Cai', 200);
+  await giver('Dee', 85, { hasEmail: false });
+  const eve = await giver('Eve', 50);
+  const { id } = await room.operator.createAuction(
+    { sale_id: room.sale.id, name: 'Quilt', starting_bid: 10 });
+  await eve.placeBid(id, 30);
+  await room.operator.request('POST', `/api/auctions/${id}/close`, {});
+  await room.api('POST', `invoices/${eve.number}/payments`, { amount: 80, method: 'transfer' });
+  const otto = await room.visit('Otto', 'operator', room.at('checkout'));
+  const filter = (name) => otto.page.getByRole('radio', { name }).check();
+
+  await t.test('are listed first, with the way in which each can be settled', async () => {
+    await otto.shows('.party-list', 'To pay 4', 'To collect 1', 'All 5', 'Ann', '1 gift',
+      'Saved card', 'Bob', 'Agreed to €100', 'Cai', 'Dee', 'No e-mail address');
+    await otto.shows('.open-bills', 'Charge 1 saved card', '€400', 'Mail 2 bills', '€500',
+      '1 guest cannot be reached', '€85');
+    await otto.inspect('open-bills');
+    await filter('To collect 1');
+    await expectCount(otto.part('.party-list tbody tr'), 1);
+    await otto.shows('.party-list', 'Eve', '1 lot · 1 gift');
+    await otto.fill({ party: 'Dee' });
+    await otto.shows('.party-list', 'Dee');
+    await otto.fill({ party: '' });
+    await filter('To pay 4');
+  });
+
+  await t.test('are mailed by a clerk, who cannot charge all cards', async () => {
+    const cleo = await room.visit('Cleo', 'clerk', room.at('checkout'));
+    await cleo.shows('.open-bills', 'Only an operator charges all cards');
+    await cleo.press('Review');
+    await cleo.shows('dialog', 'Bob', 'Gets the invoice', 'Cai', 'Mail 2 bills');
+    assert.doesNotMatch(await cleo.dialog.textContent(), /Ann/);
+    await cleo.confirm('Cancel');
+  });
+
+  await t.test('are settled with one confirmation, and each guest gets one mail', async () => {
+    await settleOpenBills(otto, 'Charge 1 saved card: €400 · Mail 2 bills with a link to pay: €500');
+    await otto.shows('.open-bills', '2 bills were mailed in the last 24 hours', 'Charged: 1 card');
+    await otto.shows('.party-list', 'To pay 3', 'Cai', 'Mailed');
+    await expectCount(otto.page.getByRole('button', { name: 'Review' }), 0);
+    assert.equal((await room.invoiceOf(ann)).gift_receipts.length, 1);
+    await eventually(async () => assert.deepEqual(
+      [(await room.operator.request('GET', '/api/outbox')).waiting,
+        ...['ann', 'bob', 'cai'].map((name) => mails.subjects(`${name}@example.org`).length)],
+      [0, 1, 1, 1]));
+  });
+
+  await t.test('get a reminder only if the request names their account', async () => {
+    const { reminded } = await room.operator.request('POST', '/api/settlement/reminders',
+      { accounts: [cai.number, ann.number] });
+    assert.equal(reminded, 1);
+    await expectEqual(() => mails.subjects('cai@example.org').length, 2);
+    assert.equal(mails.subjects('bob@example.org').length, 1);
+  });
+  assert.deepEqual(room.problems, []);
+});
