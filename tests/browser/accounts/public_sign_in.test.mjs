@@ -116,7 +116,7 @@ scenario('a stranger signs up from a lot, returns, and awaits approval', async (
   await expectEqual(() => new URL(page.url()).pathname, `/lots/${id}`);
 
   await operator.request('PATCH', `/api/accounts/${operator.number + 1}`, { limit: 500 });
-  await page.locator('.bid-main button').waitFor({ timeout: 15_000 * SLOWNESS });
+  await page.locator('.bid-main button.guarded').waitFor({ timeout: 15_000 * SLOWNESS });
 }, SITE);
 
 scenario('name, address and code lead back to the lot, and place no bid', async (guest, gavel) => {

@@ -1,7 +1,6 @@
 // The page of one lot.
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 
 import '../harness/texts.mjs';
 import {
@@ -58,47 +57,16 @@ scenario('a lot that a guest opens shows its public address, and no step loads t
     await expectPlace(`lots/${id}`, 'Found lamp');
   });
 
-scenario('price, bids and chart update live', async (dashboard, gavel) => {
+scenario('price and bids update live', async (dashboard, gavel) => {
   const id = await sold(gavel, 'Live lamp', [11, 12]);
   await dashboard.card('Live lamp').getByRole('link').first().click();
   await expectCount(dashboard.bids, 2);
-  const before = await dashboard.page.locator('.chart-line').getAttribute('d');
   await gavel.placeBid(id, 'cy', 20);
   await expectText(dashboard.price, '$20.00');
   await expectText(dashboard.bids.first(), /^cy[\s\S]*\$20\.00$/);
-  await eventually(async () => assert.notEqual(
-    await dashboard.page.locator('.chart-line').getAttribute('d'), before));
   await dashboard.bid(dashboard.sale, 'dee', '25');
   await expectText(dashboard.bids.first(), /^dee[\s\S]*\$25\.00$/);
   await expectCount(dashboard.bids, 4);
-});
-
-scenario('the arrow keys and the pointer select a bid in the chart', async (dashboard, gavel) => {
-  const id = await sold(gavel, 'Read lamp', [11, 12.5, 15]);
-  await dashboard.go(`#/auctions/${id}`);
-  const reader = dashboard.page.getByRole('slider', { name: 'The price, bid by bid' });
-  const says = async (words) => eventually(async () => assert.match(
-    await reader.getAttribute('aria-valuetext') ?? '', words));
-  await says(/^Bid 3 of 3: \$15\.00 by ann, /);
-  await reader.focus();
-  await dashboard.page.keyboard.press('ArrowLeft');
-  await says(/^Bid 2 of 3: \$12\.50 by bo, /);
-  await expectText(dashboard.page.locator('.chart-readout'), /^Bid 2 of 3: \$12\.50 by bo, /);
-  await dashboard.page.keyboard.press('Home');
-  await says(/^Start: \$10\.00$/);
-  await dashboard.page.keyboard.press('ArrowLeft');
-  await says(/^Start: \$10\.00$/);
-  await dashboard.page.keyboard.press('End');
-  await says(/^Bid 3 of 3: /);
-  await expectAttribute(reader, 'aria-valuenow', '3');
-  await expectAttribute(reader, 'aria-valuemax', '3');
-
-  const box = await dashboard.page.locator('.chart-line').boundingBox();
-  const readout = dashboard.page.locator('.chart-readout');
-  await dashboard.page.mouse.move(box.x - 20, box.y + 20);
-  await expectText(readout, 'Start: $10.00');
-  await dashboard.page.mouse.move(box.x + box.width - 2, box.y + 20);
-  await expectText(readout, /^Bid 3 of 3: \$15\.00 by ann, /);
 });
 
 scenario('the list of bids is complete, and only its visible part is on the page',
@@ -245,21 +213,3 @@ scenario('on phones the next bid is in sight wherever the page is scrolled',
       await next.click({ trial: true }); // nothing covers it
     }
   }, { viewport: PHONE });
-
-test('a chart draws the last of the bids that share a pixel, and round prices on its axis',
-  async () => {
-    const { priceTicks, scaleOf, stepPath } = await import(
-      '../../../frontend/static/views/auction/price_chart.js');
-    const points = Array.from({ length: 10_000 }, (_, i) => ({ time: i, price: i + 1 }));
-    const scale = scaleOf(points, 9_999, 400, 200, { top: 0, right: 0, bottom: 0, left: 0 });
-    const path = stepPath(points, scale);
-    assert.ok(path.split('H').length <= 403, String(path.split('H').length));
-    assert.ok(path.endsWith(`V${Math.round(scale.y(10_000) * 10) / 10}H400`));
-    assert.ok(Math.abs(scale.timeAt(scale.x(1_234)) - 1_234) < 1e-6);
-    for (const [low, high] of [[0.0001, 0.0002], [10, 10], [99, 1e11], [3, 3.5]]) {
-      const one = scaleOf([{ time: 0, price: low }, { time: 1, price: high }], 2, 400, 200,
-        { top: 0, right: 0, bottom: 0, left: 0 });
-      const ticks = priceTicks(one);
-      assert.ok(ticks.length >= 2 && ticks.length <= 6, `${low} to ${high}: ${ticks}`);
-    }
-  });

@@ -20,24 +20,24 @@ async function open(dashboard, gavel, fields) {
 
 const bidsOf = async (gavel, id) => (await gavel.auction(id)).bids.map(({ amount }) => amount);
 
-scenario('the buttons name the next amounts, and one press bids', async (dashboard, gavel) => {
+scenario('the button names the next amount, and one press bids', async (dashboard, gavel) => {
   const id = await open(dashboard, gavel, { name: 'Globe', starting_bid: 60, increments: 2 });
   await dashboard.bidAs('alice');
   const labels = () => dashboard.bidButtons.evaluateAll(
-    (buttons) => buttons.map((button) => button.ariaLabel));
+    (buttons) => buttons.map((button) => button.textContent));
   await gavel.placeBid(id, 'bob', 60);
-  await eventually(async () => assert.deepEqual(await labels(), ['Bid $62', 'Bid $64', 'Bid $66']));
+  await eventually(async () => assert.deepEqual(await labels(), ['Bid $62']));
   await expectText(dashboard.leader, 'by bob · 1 bid');
-  // A press just after the change would be ignored. After an accepted one the buttons are gone.
+  // A press just after the change would be ignored. After an accepted one the button is gone.
   await eventually(async () => {
-    await dashboard.bidButtons.evaluateAll((buttons) => buttons[1]?.click());
-    await expectText(dashboard.standing, 'You lead at $64.', 1_000);
+    await dashboard.bidButtons.evaluateAll((buttons) => buttons[0]?.click());
+    await expectText(dashboard.standing, 'You lead at $62.', 1_000);
   });
   await expectText(dashboard.leader, 'by alice · 2 bids');
   await expectCount(dashboard.bidButtons, 0);
   await gavel.placeBid(id, 'bob', 70);
   await expectText(dashboard.standing, 'Outbid: bob leads at $70.');
-  await eventually(async () => assert.deepEqual(await labels(), ['Bid $72', 'Bid $74', 'Bid $76']));
+  await eventually(async () => assert.deepEqual(await labels(), ['Bid $72']));
 });
 
 test('the next amount is above any price, and follows the increments', async () => {

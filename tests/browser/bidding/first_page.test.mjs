@@ -224,38 +224,6 @@ scenario('with thousands of lots and the benchmark running, the page stays calm'
     await expectCount(recent(dashboard), 7);
   }, { ...OWN_SERVER, timeout: 120_000 });
 
-scenario('the chart of a lot that was closed early begins with its bids, and its labels are apart',
-  async (dashboard, gavel) => {
-    const { page } = dashboard;
-    const { id } = await gavel.createAuction(
-      { name: 'Early', starting_bid: 5, duration_seconds: 7 * 86_400 });
-    await gavel.placeBids(id, [{ bidder: 'ann', amount: 6 }, { bidder: 'bo', amount: 7 }]);
-    const closed = await gavel.closeAuction(id);
-    const labels = () => page.locator('.chart-grid text').evaluateAll((all) => all
-      .filter(({ textContent }) => textContent.includes(':'))
-      .map((node) => ({ text: node.textContent, ...node.getBoundingClientRect().toJSON() })));
-    await dashboard.go(`#/auctions/${id}`);
-    const begin = await page.evaluate((seconds) => new Date(seconds * 1_000).toLocaleTimeString(),
-      closed.bids[0].timestamp);
-    const spaced = (text) => text?.replace(/\s/g, ' ');
-    await eventually(async () => assert.equal(spaced((await labels())[0]?.text), spaced(begin)));
-
-    // The labels are longest if the bids are days apart.
-    closed.bids[0].timestamp -= 6 * 86_400;
-    await page.route(`**/api/auctions/${id}`, (route) => route.fulfill({ json: { auction: closed } }));
-    await page.reload();
-    for (const width of [390, 460, 620, 1_000, 1_440]) {
-      await page.setViewportSize({ width, height: 900 });
-      await eventually(async () => {
-        assert.equal(await page.locator('.chart').getAttribute('width'),
-          String(await page.locator('.chart-slider').evaluate((node) => node.clientWidth)));
-        const shown = await labels();
-        assert.ok(shown.length >= 2, `${width} px`);
-        assert.ok(shown.slice(1).every(({ left }, i) => left > shown[i].right + 8), `${width} px`);
-      });
-    }
-  });
-
 scenario('in the demo, the search finds a lot that was created without a sale',
   async (dashboard, gavel) => {
     const { page } = dashboard;

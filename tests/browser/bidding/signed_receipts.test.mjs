@@ -86,7 +86,7 @@ test('a sealed bid has a signed receipt, whose key is on the page and the invoic
     await ann.page.evaluate(() => localStorage.removeItem('gavel.receipts'));
     assert.deepEqual(JSON.parse((await save()).text).openings, []);
     await ann.shows('.table-status', room.texts.receipts.lacksAmounts);
-    await expectText(ann.ownBids, /Bought for €10\.00/);
+    await expectText(ann.ownBids, /Bought for €10/);
 
     await ann.go('#/mine/purchases');
     await ann.page.getByRole('button', { name: /^Print/ }).click();

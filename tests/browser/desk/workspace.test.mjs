@@ -100,13 +100,13 @@ test('the sidebar has only the pages of the role and of the sale', OPTIONS, asyn
     { name: 'Fine art', fees: { premium: [{ percent: 20 }], commission: [{ percent: 10 }] } });
   const otto = await room.visit('Otto', 'operator', pathOf(room));
   await expectText(sidebar(otto), 'Overview\nEdit the sale\nPublic page\nLots\nGuests\nPrint\n'
-    + 'Door\nBid entry\nScreens\nCheckout\nCollection\nConsignors\nReport');
+    + 'Door\nBid entry\nScreens\nCheckout\nConsignors\nReport');
   await expectText(otto.page.locator('.figure').first(), /^Sold so far\s+£0$/);
   assert.doesNotMatch(await otto.page.locator('body').innerText(), /gift|raised/i);
 
   const cleo = await room.visit('Cleo', 'clerk', pathOf(room));
   await expectText(sidebar(cleo), 'Overview\nGuests\nPrint\nDoor\nBid entry\nScreens\nCheckout\n'
-    + 'Collection\nConsignors\nReport\nPeople\nCredits');
+    + 'Consignors\nReport\nPeople\nCredits');
   await expectText(shown(cleo.page.locator('.page-actions')), 'Enter bids');
   await cleo.go(pathOf(room, 'lots'));
   await expectText(cleo.page.getByRole('main'), /This account may not open this page/);

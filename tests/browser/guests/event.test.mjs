@@ -87,7 +87,7 @@ test('the papers fit on A4 and Letter', async (t) => {
   const olga = await room.visit('Olga', 'operator', staffPage('labels'));
   for (const [kind, words, pages] of [
     ['Labels', ['Hill School · Gala', COTTAGE], 1],
-    ['Bid sheets', ['Donated by the school', 'Value: €50.00', 'Twelve cakes'], 3],
+    ['Bid sheets', ['Donated by the school', 'Value: €50', 'Twelve cakes'], 3],
     ['Display sheets', ['Old atlases', 'Harbour Cottages', 'Sleeps six'], 4],
     ['Catalogue', ['The Great Hall', 'Old atlases', 'Live lot', 'Mill Bakery'], 2],
   ]) {
@@ -191,10 +191,10 @@ test('the projector follows the level, but a called lot comes first', async (t) 
   const act = (name, fields) => operator.act(lots.cottage.id, name, fields);
   await act('open');
   await act('floor', { amount: 525 });
-  await wall.shows('.live-projector', COTTAGE, 'Donated by Harbour Cottages', 'Value: €900.00');
+  await wall.shows('.live-projector', COTTAGE, 'Donated by Harbour Cottages', 'Value: €900');
   await wall.inspect('wall-live', { hasOneSize: true });
   await cleo.go(staffPage('auctioneer'));
-  await cleo.shows('.live-rostrum', 'Harbour Cottages', 'Value: €900.00', 'Sleeps six');
+  await cleo.shows('.live-rostrum', 'Harbour Cottages', 'Value: €900', 'Sleeps six');
   await act('sell');
   await wall.shows('.live-projector', 'Sold', '€525');
   await expectText(wall.part('.screen'), /Now: €250/, 30_000 * SLOWNESS);

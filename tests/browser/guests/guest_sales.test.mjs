@@ -80,7 +80,7 @@ scenario('a guest follows a sale from its preview, with its own numbers, terms a
     await expectText(dashboard.bidStatus, 'To bid in this sale, you must accept its terms.');
     await dashboard.typeBid('100');
     await dashboard.dialog.getByRole('button', { name: 'Accept and continue' }).click();
-    await expectText(account, /£500\.00 left$/);
+    await expectText(account, /£500 left$/);
     await dashboard.typeBid('601');
     await expectText(dashboard.bidStatus, /^This is above your limit: £\d+\.00 is left\.$/);
     await post(`sales/${spring}/pause`);
@@ -109,7 +109,7 @@ scenario('a guest follows a sale from its preview, with its own numbers, terms a
     const rival = await operator.invite('Rob', 1_000);
     await rival.request('POST', `/api/sales/${spring}/terms/accept`, {});
     await rival.placeBid(quilt, 110);
-    await expectText(dashboard.notices, /^Outbid: Quilt\s+Now £110\.00/);
+    await expectText(dashboard.notices, /^Outbid: Quilt\s+Now £110/);
     await operator.request('DELETE', `/api/sales/${rehearsal}`);
     await expectText(page.locator('.auction-page > .empty'), /^There is no such lot/);
     await dashboard.go('#/mine');

@@ -125,9 +125,9 @@ scenario('the page of a lot has each bid, and the list follows a lot that the gu
     await expectStreams(dashboard, [[id]]);
     await rival.placeBid(id, 21);
     await rival.placeBid(id, 22);
-    await expectText(dashboard.bids.locator('.bid-amount'), '£22.00\n£21.00\n£20.00');
+    await expectText(dashboard.bids.locator('.bid-amount'), '£22\n£21\n£20');
     await dashboard.typeBid('25');
-    await expectText(dashboard.price, '£25.00');
+    await expectText(dashboard.price, '£25');
     await dashboard.go(`#/sales/${saleId}`);
     await expectNamed(dashboard, [ids[0], id]);
     await rival.placeBid(id, 26);

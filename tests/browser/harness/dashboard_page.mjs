@@ -326,12 +326,13 @@ export class DashboardPage {
   // Also answers the question that the page asks about an unusual amount.
   async typeBid(amount, label = 'Amount') {
     const field = this.sale.getByLabel(label, { exact: true });
-    await this.sale.locator('.bid-box:not([aria-busy="true"])').waitFor();
+    await this.sale.locator('.bid-box:not([aria-busy="true"])').waitFor({ state: 'attached' });
+    await this.sale.locator('.bid-other, .bid-form').filter({ visible: true }).first().waitFor();
     if (!await field.isVisible()) {
       await this.sale.getByRole('button', { name: /^(Other amount|Set a maximum|Raise)/ }).click();
     }
     await field.fill(amount);
-    await this.sale.locator('.bid-form .button').click();
+    await this.sale.locator('.bid-form .button:not([type])').click();
     const meant = this.dialog.getByRole('button', { name: /anyway$/ });
     if (await meant.isVisible()) await meant.click();
   }

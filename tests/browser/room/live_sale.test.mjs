@@ -46,7 +46,7 @@ test('the room takes a lot at a phone’s amount, and is quicker than a slow pho
   });
   await clerk.type('r');
   await ann.expect('main', /against you. The room has it at £100/);
-  await expectText(ann.notices, /took the room’s bid of £100.00 instead of yours/);
+  await expectText(ann.notices, /took the room’s bid of £100 instead of yours/);
   await slow.page.route('**/bid', (route) => clerk.type(' ').then(() => route.continue()),
     { times: 1 });
   await slow.tap(110);

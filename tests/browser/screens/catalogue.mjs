@@ -98,6 +98,8 @@ const OF_STAFF = screensOf('operator', [
   ['importing lots', 'sell/import', '#import-form'],
   ['many bids', 'sell/bids', '#bulk-form'],
   ['editing a lot', ({ kinds }) => `sell?edit=${kinds.scheduled.id}`, '#create-form'],
+  ['a lot beside its list', ({ sales }) => `operators/sales/${sales.preview.id}/lots`,
+    '.lot-editor form:not([inert])', ({ page }) => page.locator('.lot-table a').first().click()],
   ['the console', ({ sales }) => `operators/sales/${sales.live.id}/live`, '.live-ask'],
   ['the auctioneer', ({ sales }) => `operators/sales/${sales.live.id}/auctioneer`, '.live-ask'],
   ['a bill', (house) => staff(`checkout?party=${house.cleo.number}`)(house), '.bill-balance'],

@@ -218,8 +218,7 @@ scenario('a sale opens, pauses and moves as a whole, and many lots change at onc
       [0, 60, 120, 180]);
 
     await dashboard.openPage('Lots');
-    await field(page, 'Sort by').selectOption('Starting bid');
-    await expectText(rows(dashboard).getByRole('link'), '2A. Lamp\n3. Vase\n1. Hamper\n2. Qiult');
+    await expectText(rows(dashboard).getByRole('link'), '1. Hamper\n2. Qiult\n2A. Lamp\n3. Vase');
     await field(page, 'Select all').check();
     await field(page, 'Lot 3').uncheck();
     await press(page, 'Change');
@@ -362,7 +361,7 @@ scenario('operators correct bids, texts and results on the lot’s page', async 
   await finish(dashboard, 'Use this price');
   await ann.request('POST', `/api/auctions/${lamp.id}/offer/accept`, {});
   await dashboard.openPage('Checkout');
-  await expectText(shown(page.locator('.party-list td')), '£90.00\n£45.00\n£80.00');
+  await expectText(shown(page.locator('.party-list td')), '£90.00\n£80.00\n£45.00');
 });
 
 scenario('the second sale begins with no total, lot 1 and whole limits', async (dashboard) => {

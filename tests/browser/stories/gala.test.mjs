@@ -28,7 +28,7 @@ async function prepare(room, { otto }) {
   await otto.fill({ name: 'Quilt', starting_bid: '49', value: '30' });
   await otto.type('\n');
   await otto.follow(texts.selling.openLot);
-  await otto.shows('.lot-note', texts.lot.value({ amount: room.money(30) }));
+  await otto.shows('.lot-note', texts.lot.value({ amount: room.money(30, 0) }));
   await room.operator.createAuction(
     { sale_id: sale.id, name: 'Safari', starting_bid: 300, live: true });
 

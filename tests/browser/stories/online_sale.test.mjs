@@ -107,7 +107,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
       await guest.shows('.card-view', 'Hill School may charge my bill for Gala', 'up to €550 in all',
         'during or after the sale');
       await saveCard(guest, number);
-      await guest.part('.bid-main button').click();
+      await guest.part('.bid-main button.guarded').click();
       await eventually(async () => assert.notEqual(
         (await operator.request('GET', `/api/auctions/${lots[i].id}`)).auction.highest_bidder, ''));
     }
@@ -151,7 +151,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await bea.shows('.card-view', '9979', 'Please save another card');
     await bea.inspect('unusable-card');
     await saveCard(bea, CARDS.good);
-    await bea.part('.bid-main button').waitFor();
+    await bea.part('.bid-main button.guarded').waitFor();
   });
 
   await t.test('the two others pay through their mail, and all get a receipt', async () => {

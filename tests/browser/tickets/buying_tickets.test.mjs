@@ -99,7 +99,7 @@ async function bidAfterArrival(gala, sam) {
   await eventually(async () => assert.equal((await gala.api('GET', 'seats')).counts.arrived, 2));
   await sam.follow('See the lots');
   await sam.page.getByRole('link', { name: 'Quilt' }).click();
-  await sam.part('.bid-main button').click();
+  await sam.part('.bid-main button.guarded').click();
   await sam.shows('main', 'You lead');
 }
 

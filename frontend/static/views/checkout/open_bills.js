@@ -160,6 +160,7 @@ export class OpenBills {
     const rows = [...charged, ...mailed].slice(0, CHARGES_SHOWN).map((step) => [
       [element('span', { className: 'data' }, partyWords(step.invoice)),
         element('small', { className: 'data' }, step.plan)], moneyOf(step.amount, sale.currency)]);
+    const all = charged.length + mailed.length;
     const growth = sale.open_lots ? texts.charging.openLots({ count: sale.open_lots })
       : texts.charging.saleOpen;
     const action = [this.#charge.summary, this.#mail.summary].filter(Boolean).join(' · ');
@@ -170,6 +171,7 @@ export class OpenBills {
       content: [
         ...sale.state === 'CLOSED' ? [] : [growth], work.root,
         billTable(texts.charging.settleAll, [texts.checkout.buyer, texts.invoice.amount], rows),
+        ...all > rows.length ? [texts.charging.furtherBills({ count: all - rows.length })] : [],
         ...issued.length > 0 ? [...await readLacks(sale.id), texts.checkout.issueHint] : [],
         ...charged.length > 0 ? [texts.charging.finalWarning] : [],
       ],
