@@ -22,6 +22,16 @@ export class ListFilter {
   }
 
   /**
+   * Chooses the first of these filters that lets a row through, or else `all`.
+   * @param {string[]} names unknown ones are skipped
+   * @param {Row[]} rows
+   */
+  chooseFirst(names, rows) {
+    this.choice.value = names.find((name) => (
+      Object.hasOwn(this.#filters, name) && rows.some(this.#filters[name][1]))) ?? 'all';
+  }
+
+  /**
    * Draws the numbers, and returns the rows that the chosen filter lets through.
    * @param {Row[]} rows
    */

@@ -157,11 +157,15 @@ Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& in
     }
     text += enclosure.text;
     const std::string title = document_title(head, invoices.back().at("documents").back());
+    MailButton button = invoices_button(head, link_secret);
+    if (invoices.back().at("balance") > 0 && !card_to_charge_in(invoices.back())) {
+        button.label = head.say("button.pay");
+    }
     // No payment instructions are passed, because an invoice with an open balance already includes
     // them.
     return head.payment_mail(
         head.say("subject.document", {{"document", title}, {"house", head.house}}), text, "",
-        invoices_button(head, link_secret), unsubscribe_key);
+        button, unsubscribe_key);
 }
 
 Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper,

@@ -144,16 +144,17 @@ scenario('a guest who taps just after she was outbid is asked to press again', a
 scenario('scrolling does not delay a bid', async (dashboard, gavel) => {
   await openLot(dashboard, gavel);
   const { page } = dashboard;
+  await page.setViewportSize({ width: 300, height: 900 }); // so narrow that the bar is not fixed
   await page.evaluate(() => { document.body.style.minHeight = '200vh'; }); // room to scroll
   const writes = await recordWrites(dashboard);
   await stopClock(dashboard);
-  const higher = button(dashboard.sale, 'Bid $110');
-  const before = await centreOf(higher);
+  const next = button(dashboard.sale, 'Bid $100');
+  const before = await centreOf(next);
   await page.evaluate(() => new Promise((resolve) => {
     addEventListener('scroll', () => resolve());
     scrollBy(0, 60);
   }));
-  const after = await centreOf(higher);
+  const after = await centreOf(next);
   assert.equal(before[1] - after[1], 60);
   await page.touchscreen.tap(...after);
   await eventually(async () => assert.deepEqual(await writes(), ['bid']));

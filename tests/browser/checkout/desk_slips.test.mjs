@@ -490,13 +490,15 @@ scenario('a missing tax number matters only with tax', async (room, { checkout }
   await room.operator.request('PUT', '/api/house', { name: 'Hill School', currency: 'EUR' });
   const ann = await debtor(room, 'Ann', '71', 60);
   const desk = await atCheckout(room);
-  await desk.find('71', 'Ann');
-  await desk.chooseMore(checkout.issueAll);
-  for (const part of ['.party-details', 'dialog']) {
+  const expectOnlyAddressLacks = async (part) => {
     await desk.shows(part, checkout.lacksHouseAddress);
     assert.doesNotMatch(await desk.part(part).innerText(), /tax number/);
-  }
+  };
+  await desk.chooseMore(checkout.issueAll);
+  await expectOnlyAddressLacks('dialog');
   await desk.confirm('Cancel');
+  await desk.find('71', 'Ann');
+  await expectOnlyAddressLacks('.party-details');
   await room.api('POST', `invoices/${ann.number}/lines`,
     { kind: 'shipping', amount: 10, tax_percent: 20 });
   await desk.shows('.party-details', checkout.lacksTaxNumber);

@@ -178,7 +178,7 @@ scenario('a guest sees the cost before bidding, and then the invoice', async (da
   await expectText(dashboard.rules, /premium on the price: 20% up to €1,000, 15% above\./);
   const { y, height } = await cost.boundingBox();
   assert.ok(y > PHONE.height * 0.75 && y + height < PHONE.height, 'it is fixed with the button');
-  await press(page, 'Other amount');
+  await press(page, 'Set a maximum');
   await page.keyboard.type('1250');
   await expectText(page.locator('.typed-cost'), '€1,250, €1,535 with premium and tax');
   await dashboard.go(`#/auctions/${lots.Lamp.id}`);
@@ -427,7 +427,7 @@ scenario('a sale without fees has no word about them', async (dashboard) => {
   for (const [view, name, words] of [
     ['checkout', 'operator', 'Take'], ['consignors', 'Cora', 'Pay out'],
   ]) {
-    await expectPlain(`#/operators/${view}?sale=${sale.id}`, new RegExp(`${name} #\\d+\\s+£5`));
+    await expectPlain(`#/operators/${view}?sale=${sale.id}`, new RegExp(`${name} #\\d+[^£]+£5`));
     await find(dashboard, name);
     await press(page, `${words} £5.00 in cash`);
     await expectPrinted(dashboard, new RegExp(`^(?!.*(${FEE_WORDS.source})).*Cake £5\\.00`, 'i'));

@@ -54,13 +54,12 @@ test('the open bills', async (t) => {
     await filter('To pay 4');
   });
 
-  await t.test('are mailed by a clerk, who cannot charge all cards', async () => {
-    const cleo = await room.visit('Cleo', 'clerk', room.at('checkout'));
+  const cleo = await room.visit('Cleo', 'clerk', room.at('checkout'));
+  await t.test('can be mailed by a clerk, who cannot charge all cards', async () => {
     await cleo.shows('.open-bills', 'Only an operator charges all cards');
     await cleo.press('Review');
     await cleo.shows('dialog', 'Bob', 'Gets the invoice', 'Cai', 'Mail 2 bills');
     assert.doesNotMatch(await cleo.dialog.textContent(), /Ann/);
-    await cleo.confirm('Cancel');
   });
 
   await t.test('are settled with one confirmation, and each guest gets one mail', async () => {
@@ -73,6 +72,11 @@ test('the open bills', async (t) => {
       [(await room.operator.request('GET', '/api/outbox')).waiting,
         ...['ann', 'bob', 'cai'].map((name) => mails.subjects(`${name}@example.org`).length)],
       [0, 1, 1, 1]));
+  });
+
+  await t.test('are not mailed again from a preview that was open meanwhile', async () => {
+    await cleo.confirm('Mail 2 bills with a link to pay: €500');
+    await cleo.shows('.open-bills', '2 bills were changed or mailed meanwhile');
   });
 
   await t.test('get a reminder only if the request names their account', async () => {

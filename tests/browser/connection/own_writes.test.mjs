@@ -89,7 +89,7 @@ withoutEvents('the lots follow each change of their sale', async (dashboard, gav
     await expectText(time, words);
   }
   await write('DELETE', `api/sales/${sale.id}`, null);
-  await expectText(page.locator('.auction-page > .empty'), /^There is no such lot/);
+  await expectText(page.locator('.auction-page > .empty'), /^This lot is no longer offered/);
 });
 
 test('the store keeps the state with the highest index, within one log', () => {

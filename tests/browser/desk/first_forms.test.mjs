@@ -10,7 +10,7 @@ import { scenarios } from '../harness/scenarios.mjs';
 import { GalaRoom } from '../houses/gala_room.mjs';
 
 const { browser } = scenarios({ launch: () => ({ dispose() {} }) });
-const CONTROLS = '.house-form :is(input:not([type="file"]), select, textarea)';
+const CONTROLS = '.house-form :is(input:not([type="file"], [type="radio"]), select, textarea)';
 
 test('the first forms', async (t) => {
   const room = await GalaRoom.open(t, browser(), 'en-GB');
@@ -43,6 +43,19 @@ test('the first forms', async (t) => {
     assert.deepEqual(
       [sale.starts_at, sale.closes_at, sale.ends_at, sale.place, sale.guest_limit, sale.tickets_approve],
       [start, start + 4 * 3_600, start + 5 * 3_600, 'Hall', 1_000, true]);
+  });
+
+  await t.test('a commercial sale asks for its times and fees, and proposes no tickets', async () => {
+    await olga.go('#/operators/sales/new');
+    await olga.page.getByRole('radio', { name: 'A commercial sale' }).check();
+    await expectCount(olga.part('[name="starts_at"]'), 0);
+    await olga.fill({ name: 'Week 1', sale_currency: 'JPY', premium_tax_percent: '10' });
+    await expectText(group('Who can bid').locator('summary'), /100000$/);
+    await olga.press('Create the sale');
+    await olga.shows('h2', 'Week 1');
+    const weekly = (await get('sales')).sales.at(-1);
+    assert.deepEqual([weekly.guest_limit, Boolean(weekly.tickets_approve)], [100_000, false]);
+    await room.operator.request('DELETE', `/api/sales/${weekly.id}`);
   });
 
   await t.test('guests can give before the opening, where they see no tickets again', async () => {

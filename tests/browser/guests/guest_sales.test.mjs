@@ -82,7 +82,7 @@ scenario('a guest follows a sale from its preview, with its own numbers, terms a
     await dashboard.dialog.getByRole('button', { name: 'Accept and continue' }).click();
     await expectText(account, /£500 left$/);
     await dashboard.typeBid('601');
-    await expectText(dashboard.bidStatus, /^This is above your limit: £\d+\.00 is left\.$/);
+    await expectText(dashboard.bidStatus, /^This is above your limit: £\d+ is left\.$/);
     await post(`sales/${spring}/pause`);
     await expectText(dashboard.sale.locator('.time-left'), 'Paused');
     await expectCount(dashboard.bidButtons, 0);
@@ -111,7 +111,7 @@ scenario('a guest follows a sale from its preview, with its own numbers, terms a
     await rival.placeBid(quilt, 110);
     await expectText(dashboard.notices, /^Outbid: Quilt\s+Now £110/);
     await operator.request('DELETE', `/api/sales/${rehearsal}`);
-    await expectText(page.locator('.auction-page > .empty'), /^There is no such lot/);
+    await expectText(page.locator('.auction-page > .empty'), /^This lot is no longer offered/);
     await dashboard.go('#/mine');
     await expectText(page.locator('.mine .card-name'), 'Quilt');
   }, { viewport: { width: 390, height: 664 } });

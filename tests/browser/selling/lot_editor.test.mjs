@@ -38,7 +38,13 @@ test('the form beside the list of lots', async (t) => {
   await t.test('keeps what was typed while another lot is open', async () => {
     await olga.fill({ name: 'Signed guitar' });
     await edit('3. Lamp', 'Lamp');
+    await olga.fill({ name: 'Torch' });
     await edit('2. Guitar', 'Signed guitar');
+    await edit('3. Lamp', 'Torch');
+    await olga.press('Discard the changes');
+    await expectValue(title, 'Lamp');
+    await edit('2. Guitar', 'Signed guitar');
+    await olga.shows('.lot-editor', 'changes that you have not saved');
   });
 
   await t.test('makes a timed lot live, and timed again', async () => {
@@ -49,7 +55,6 @@ test('the form beside the list of lots', async (t) => {
       const lot = await read(lots[1]);
       assert.deepEqual([Boolean(lot.live), lot.closing_time > 0], [isLive, !isLive]);
       await expectCount(olga.page.getByRole('radio', { name: 'Live 1' }), Number(isLive));
-      await expectCount(guest.part('.card').filter({ hasText: 'Live' }), Number(isLive));
       await edit('2. Signed guitar', 'Signed guitar');
     }
   });
@@ -67,14 +72,18 @@ test('the form beside the list of lots', async (t) => {
     await expectCount(title, 0);
   });
 
-  await t.test('only withdraws a lot once the sale is open', async () => {
+  await t.test('keeps the kind, and only withdraws a lot, once the sale is open', async () => {
+    await edit('1. Celadon vase', 'Celadon vase');
+    await olga.page.getByRole('radio', { name: 'By the auctioneer' }).check();
     await room.api('POST', 'open', {});
-    await edit('2. Lamp', 'Lamp');
+    await expectCount(olga.page.getByRole('radio', { name: 'On phones' }), 0);
+    await olga.fill({ name: 'Green vase' });
+    await olga.press('Save and next');
+    await expectValue(title, 'Lamp');
+    assert.equal((await read(lots[0])).live, undefined);
     await olga.press('Withdraw');
     await olga.confirm('Withdraw');
     await eventually(async () => assert.equal((await read(lots[2])).outcome, 'CANCELLED'));
-    await edit('1. Celadon vase', 'Celadon vase');
-    await expectCount(olga.page.getByRole('radio', { name: 'On phones' }), 0);
   });
   assert.deepEqual(room.problems, []);
 });

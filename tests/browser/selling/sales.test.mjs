@@ -381,8 +381,8 @@ scenario('the second sale begins with no total, lot 1 and whole limits', async (
   await dashboard.openPage('Lots');
   await expectText(rows(dashboard).getByRole('link'), '1. Vase\n2. Bike');
   await field(page, 'Lot 2').check();
-  await pressAndConfirm(dashboard, 'Withdraw');
-  await expectText(rows(dashboard).last(), /Cancelled/);
+  await pressAndConfirm(dashboard, 'Remove');
+  await expectText(rows(dashboard).getByRole('link'), '1. Vase');
   await dashboard.openPage('Edit the sale');
   await dashboard.unfold();
   await field(page, 'Seconds between').fill('0');

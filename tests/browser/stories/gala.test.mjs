@@ -106,7 +106,9 @@ async function sellLots(room, { ann, cleo, otto }) {
   await otto.go('#/screen');
   const [quilt] = await room.server.auctions();
   await ann.go(`#/auctions/${quilt.id}`);
-  await ann.sale.getByText(room.money(50, 0), { exact: true }).click();
+  await ann.press(room.texts.bid.other);
+  await ann.fill({ amount: '50' });
+  await ann.press(room.texts.bid.bidAmount({ amount: room.money(50, 0) }));
   await otto.shows('.screen-raised', room.money(478.3));
   await otto.shows('.screen-appeal', 'A new roof', room.money(125, 0), room.money(5000, 0));
   await cleo.go('#/operators/live');

@@ -164,13 +164,10 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
       await guest.press('Pay');
       await guest.shows('.own-paper', 'Gift receipt');
     }
-    for (const name of ['ann', 'bea', 'cai', 'dee']) {
-      await eventually(() => assert.ok(
-        mails.subjects(`${name}@example.org`).includes('Your gift receipt from Hill School'), name));
-    }
-    await mails.match('ann@example.org', /charged €110\.00.*5556/);
-    await eventually(() => assert.ok(mails.subjects('ann@example.org').some((one) => /^Invoice/.test(one))));
+    for (const name of ['bea', 'cai']) await mails.match(`${name}@example.org`, /Gift receipt G\d/);
+    await mails.match('ann@example.org', /charged €110\.00.*5556.*Invoice \d.*Gift receipt G\d/s);
     await mails.match('dee@example.org', /paid €30\.00.*2 × Closing party/s);
+    await mails.match('dee@example.org', /Gift receipt G\d/);
     assert.equal((await room.api('GET', 'report')).report.paid, 385);
     await expectCount(olga.part('.work-list li').filter({ hasText: 'card' }), 0);
   });
@@ -282,6 +279,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await olga.confirm('Cancel');
     await room.api('POST', `invoices/${guests.Cai.number}/payments`, { amount: 96, method: 'cash' });
     await olga.part('.page-actions .text-button').click();
+    await olga.shows('.party-list', 'To pay 1');
     await settleOpenBills(olga, 'Charge 1 saved card: €162.50');
     await olga.shows('.open-bills', 'Charged: 1 card');
     for (const name of ['Ann', 'Bea']) {

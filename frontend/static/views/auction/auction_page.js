@@ -50,7 +50,8 @@ export class AuctionPage {
   get title() {
     const auction = this.#model.store.auction(this.#id);
     if (auction !== undefined) return shortened(auction.name, TEXT_SHOWN);
-    return this.#trouble.textContent === texts.lot.missing ? texts.lot.missing : null;
+    return [texts.lot.missing, texts.lot.removed].find((one) => one === this.#trouble.textContent)
+      ?? null;
   }
 
   get auctionId() { return this.#id; }
@@ -186,7 +187,7 @@ class Parts {
   emptyMessage() {
     const { problem } = this.#bids;
     const { store } = this.#model;
-    if (store.isDiscarded(this.#id)) return texts.lot.missing;
+    if (store.isDiscarded(this.#id)) return texts.lot.removed;
     if (!store.loaded || problem === null) return texts.list.waiting;
     return problem.status === 404 ? texts.lot.missing : problem.message;
   }

@@ -131,6 +131,8 @@ export class PartyPanel {
     this.#showTable();
   }
 
+  get isClosed() { return this.#path === null; }
+
   #goToForm() {
     if (this.form.root.hidden) this.listener.finished();
     else this.form.submit.focus();

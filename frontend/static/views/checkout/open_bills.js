@@ -3,7 +3,6 @@
 
 import { chargeCards, chargesPath } from '../../connection/charges.js';
 import { answerAt, Loader } from '../../connection/loader.js';
-import { paperPath } from '../../connection/writes.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { CHARGE_POLL_MS, CHARGES_SHOWN, INVOICES_POLL_MS } from '../../limits.js';
 import { button, check } from '../../parts/controls.js';
@@ -11,11 +10,11 @@ import { element, setText } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
 import { askToGiveUpCharges, inWords } from '../bill/card_charge.js';
-import { issueDue, readLacks } from '../bill/issuing.js';
+import { readLacks } from '../bill/issuing.js';
 import { OpenWorkList } from '../frame/open_work.js';
 import { offerRestorePage } from '../frame/restore_notice.js';
 import { billTable, moneyOf, partyWords } from '../settlement/bill_tables.js';
-import { remind } from './reminders.js';
+import { mailBills } from './reminders.js';
 import { sumOf } from './report_result.js';
 import { hasAgreedPart, stepFor } from './settling_steps.js';
 
@@ -164,32 +163,24 @@ export class OpenBills {
     const growth = sale.open_lots ? texts.charging.openLots({ count: sale.open_lots })
       : texts.charging.saleOpen;
     const action = [this.#charge.summary, this.#mail.summary].filter(Boolean).join(' · ');
-    const issued = mailed.filter(({ issues }) => issues);
-    const reminded = mailed.flatMap(({ issues, invoice }) => (issues ? [] : invoice.account ?? []));
-    const isDone = await askAndSend({
+    const words = await askAndSend({
       title: texts.charging.settleAll, action, danger: charged.length > 0,
       content: [
         ...sale.state === 'CLOSED' ? [] : [growth], work.root,
         billTable(texts.charging.settleAll, [texts.checkout.buyer, texts.invoice.amount], rows),
         ...all > rows.length ? [texts.charging.furtherBills({ count: all - rows.length })] : [],
-        ...issued.length > 0 ? [...await readLacks(sale.id), texts.checkout.issueHint] : [],
+        ...mailed.some(({ issues }) => issues)
+          ? [...await readLacks(sale.id), texts.checkout.issueHint] : [],
         ...charged.length > 0 ? [texts.charging.finalWarning] : [],
       ],
-      // Each list is emptied as it is sent, so another press after an error sends only the rest.
       send: async (_, onRetry) => {
         await chargeCards(sale.id, charged.map(chargeOf), onRetry)
           .catch((/** @type {unknown} */ error) => { throw inWords(error); });
-        charged.length = 0;
-        for (; issued.length > 0; issued.shift()) {
-          const path = paperPath(sale.id, 'invoices', issued[0].invoice.bidder);
-          await issueDue(issued[0].invoice, path, onRetry);
-        }
-        await remind(reminded, onRetry);
-        return true;
+        charged.length = 0; // another press after an error must not repeat them
+        return mailBills(sale.id, mailed.map((step) => step.invoice), onRetry);
       },
     });
-    const count = mailed.length;
-    setText(this.#mailed, isDone && count > 0 ? texts.charging.mailed({ count }) : '');
+    setText(this.#mailed, words ?? '');
     this.#charges.refresh();
     this.#readAgain();
   }

@@ -35,7 +35,7 @@ import { askIfMeant, confirmedGuests } from '../guest_fields/guest_field.js';
  * @property {string} issueAll the words of that button
  * @property {(values: {paid: string, all: number, amount: string}) => string} progress
  * @property {Record<string, [string, (party: Party) => boolean]>} filters of the list, without
- *   the one for all parties. The list begins with the first one, unless it would be empty.
+ *   the one for all parties. The list begins with `pay`, unless it would be empty.
  * @property {(parties: Party[]) => (party: Party) => Remark} [describe] is called for each drawing
  */
 /**
@@ -157,10 +157,7 @@ export class PartyPage {
     const isIdle = document.activeElement?.matches('body, h2');
     if (this.#parties === null && parties !== null) {
       if (isIdle) this.#goToSearch();
-      const { filters } = this.#kind;
-      const [[first, [, fits]]] = Object.entries(filters);
-      this.#filter.choice.value = Object.hasOwn(filters, this.#wantedFilter) ? this.#wantedFilter
-        : parties.some(fits) ? first : 'all';
+      this.#filter.chooseFirst([this.#wantedFilter, 'pay'], parties);
     }
     this.#parties = parties;
     if (parties === null) {
@@ -205,7 +202,7 @@ export class PartyPage {
     this.#progress.hidden = all.length === 0;
     this.#filter.root.hidden = all.length === 0 || isSearching;
     this.#more.hidden = this.panel.shown === null;
-    this.#files.hidden = all.length === 0 || this.panel.shown !== null;
+    this.#files.hidden = all.length === 0 || !this.panel.isClosed;
     setText(this.#progress, all.length === 0 ? '' : progress({
       paid: formatWhole(all.length - open.length), all: all.length,
       amount: formatMoneyBriefly(open.reduce((sum, one) => amountLess(sum, -one.balance), 0),
@@ -282,6 +279,7 @@ export class PartyPage {
     } catch (error) {
       assertRequestError(error);
       if (opened !== this.#opened) return;
+      this.panel.close();
       this.#search.showProblem(error.status === 404 ? texts.desk.noGuest : error.message);
       this.#goToSearch();
     }
@@ -292,6 +290,7 @@ export class PartyPage {
     this.#opened += 1;
     this.panel.close();
     this.#search.control.value = '';
+    this.#filter.chooseFirst([this.#filter.choice.value], this.#parties ?? []);
     this.drawList();
     this.#goToSearch();
   }

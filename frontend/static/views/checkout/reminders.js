@@ -1,22 +1,49 @@
-// Mails reminders to people who owe the house money.
+// Mails invoices and reminders to people who owe the house money.
 
+import { readList } from '../../connection/lists.js';
 import { readAccounts } from '../../connection/reads.js';
 import { isRefusal, RequestError } from '../../connection/requests.js';
-import { write } from '../../connection/writes.js';
+import { paperPath, salePath, write } from '../../connection/writes.js';
 import { REMINDERS_AT_ONCE } from '../../limits.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
+import { issueDue } from '../bill/issuing.js';
 import { guestWords } from '../guest_fields/guest_field.js';
+import { isIncomplete } from '../settlement/delivery.js';
 
 /**
- * Removes the accounts from the list as their reminders are queued.
- * @param {number[]} accounts
+ * False if the buyer gets a reminder instead of a new invoice.
+ * @param {Api.Invoice} invoice
+ */
+export function getsInvoice(invoice) {
+  return invoice.needs_issue && !isIncomplete(invoice);
+}
+
+/**
+ * Mails those of the bills that nobody has changed or mailed since the user has seen them. Resolves
+ * with the result in words.
+ * @param {string} saleId
+ * @param {Api.Invoice[]} seen without their lines
  * @param {OnRetry} onRetry
  */
-export async function remind(accounts, onRetry) {
-  for (; accounts.length > 0; accounts.splice(0, REMINDERS_AT_ONCE)) {
-    await send({ accounts: accounts.slice(0, REMINDERS_AT_ONCE) }, onRetry);
+export async function mailBills(saleId, seen, onRetry) {
+  if (seen.length === 0) return '';
+  const stateOf = (/** @type {Api.Invoice} */ { bidder, total, balance, overview }) => (
+    JSON.stringify([bidder, total, balance, overview?.asked_at]));
+  /** @type {Api.Invoices} */
+  const { invoices } = await readList(`${salePath(saleId)}/invoices?lines=0`, ['invoices']);
+  const present = new Set(invoices.map(stateOf));
+  const bills = seen.filter((bill) => present.has(stateOf(bill)));
+  for (const bill of bills.filter(getsInvoice)) {
+    await issueDue(bill, paperPath(saleId, 'invoices', bill.bidder), onRetry);
   }
+  const accounts = bills.flatMap((bill) => (getsInvoice(bill) ? [] : bill.account ?? []));
+  while (accounts.length > 0) {
+    await send({ accounts: accounts.splice(0, REMINDERS_AT_ONCE) }, onRetry);
+  }
+  const left = seen.length - bills.length;
+  return [bills.length > 0 && texts.charging.mailed({ count: bills.length }),
+    left > 0 && texts.charging.changedBills({ count: left })].filter(Boolean).join(' ');
 }
 
 /** Resolves with the result in words, or with null if the user cancels. */

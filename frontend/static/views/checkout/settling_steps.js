@@ -6,7 +6,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { reasonWords, resultWords } from '../bill/card_charge.js';
 import { amountLess } from '../bill/unusual_amount.js';
 import { moneyOf } from '../settlement/bill_tables.js';
-import { isIncomplete } from '../settlement/delivery.js';
+import { getsInvoice } from './reminders.js';
 
 /**
  * @typedef {object} Step
@@ -62,7 +62,7 @@ export function stepFor(invoice, card, charge, { chargesAgreedParts, hasMail, no
   }
   if (delivery?.state === 'needs_postage' || isRefunded) return { ...step, action: 'wait' };
   if (!hasMail || !overview?.has_email) return { ...step, action: 'unreachable' };
-  const issues = invoice.needs_issue && !isIncomplete(invoice);
+  const issues = getsInvoice(invoice);
   const wasAsked = now - (overview.asked_at ?? 0) < REMINDER_PAUSE_SECONDS;
   if (wasAsked && !issues) return { ...step, action: 'asked' };
   const plan = issues ? texts.charging.getsInvoice : texts.charging.getsReminder;

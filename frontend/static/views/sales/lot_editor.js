@@ -18,17 +18,17 @@ export class LotEditor {
 
   /**
    * @param {Model} model
-   * @param {{saved: () => void, removed: (words: string) => void, closed: () => void}} listener
+   * @param {{saved: () => void, closed: (words: string) => void}} listener
    */
   constructor(model, listener) {
     this.#model = model;
     this.#remove = button('', async () => {
       const lot = model.store.auction(this.id);
       const result = lot && await askToWithdraw(model, [lot]);
-      if (result) listener.removed(result.words);
+      if (result) listener.closed(result.refused.length > 0 ? result.words : '');
     }, 'link-button');
     this.#form = new LotForm(model, { onSaved: listener.saved, actions: this.#remove });
-    const close = Object.assign(button('×', listener.closed, 'button button-quiet'),
+    const close = Object.assign(button('×', () => listener.closed(''), 'button button-quiet'),
       { ariaLabel: texts.operators.closeDialog });
     this.root = element('section', { className: 'lot-editor', hidden: true },
       element('header', {}, this.#title, this.#forGuests, close), this.#form.root);

@@ -146,6 +146,7 @@ export class LotTable {
       onclick: (event) => {
         if (!isEditable(lot) || event.ctrlKey || event.metaKey) return;
         event.preventDefault();
+        showStatus(this.#status, '', 'none');
         this.#edit(id);
       },
     });

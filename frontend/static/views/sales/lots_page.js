@@ -12,6 +12,7 @@ import { LotTable } from './lot_table.js';
 
 export class LotsPage {
   #identity;
+  #store;
   #sale;
   #table;
   #editor;
@@ -26,13 +27,14 @@ export class LotsPage {
   /** @param {Model} model */
   constructor(model) {
     this.#identity = model.identity;
+    this.#store = model.store;
     this.#table = new LotTable(model, (lot) => this.#edit(lot, ''));
     this.#sale = new PageSale(model, () => this.#enterSale());
     const messages = element('div', {}, statusLine());
     this.#status = new FormStatus(messages);
     this.#editor = new LotEditor(model, {
       saved: () => this.#edit(this.#table.editableAfter(this.#editor.id), texts.staff.lotSaved),
-      removed: (words) => this.#edit(null, words), closed: () => this.#edit(null, ''),
+      closed: (words) => this.#edit(null, words),
     });
     this.root = element('div', { className: 'view sheet lots-page' },
       messages, this.#empty,
@@ -52,6 +54,8 @@ export class LotsPage {
     if (sale === null) return;
     this.#add.hidden = sale.state === 'CLOSED';
     this.#import.hidden = sale.state === 'CLOSED';
+    const { id } = this.#editor;
+    if (id !== null && this.#store.isDiscarded(id)) this.#edit(null, texts.staff.lotIsRemoved);
     this.#table.editedId = this.#editor.id;
     this.#table.draw();
     this.#editor.draw();

@@ -165,6 +165,7 @@ export class SaleForm {
 
   #proposeLimit() {
     if (this.#id === null) this.#limits.proposeAmount(this.#entries.currency);
+    this.#groups.draw();
   }
 
   // The end of the first lot follows the event, unless the user has entered another.

@@ -10,6 +10,7 @@ import { formatFullTime, formatMoney, formatRelative } from '../../format/locale
 import { shortened } from '../../format/text.js';
 import { DURATION_MAX_SECONDS } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
+import { button } from '../../parts/button.js';
 import { ButtonChoice } from '../../parts/button_choice.js';
 import { element, newId, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -63,6 +64,9 @@ export class LotForm {
   #kind = new ButtonChoice(texts.selling.kind,
     { timed: texts.selling.onPhones, live: texts.selling.byAuctioneer },
     () => { this.#options.isLive = this.#kind.value === 'live'; });
+  #kindHint = element('p', { className: 'note', textContent: texts.selling.kindChanges });
+  #unsaved = element('p', { className: 'note', hidden: true }, texts.staff.unsaved, ' ',
+    button(texts.staff.discardChanges, () => this.#discardDraft(), 'link-button'));
   #groups = null;
   #options;
   #preview;
@@ -85,7 +89,7 @@ export class LotForm {
     const row = (...nodes) => element('div', { className: 'field-row' }, ...nodes);
     const { estimate, value, notes } = this.#catalogue;
     this.#form = element('form', { noValidate: true, autocomplete: 'off' },
-      this.#images.root, this.#name.root, this.#categories);
+      this.#unsaved, this.#images.root, this.#name.root, this.#categories);
     if (inList === null) {
       this.#form.id = 'create-form';
       this.#form.append(this.#number.root, this.#category.root, this.#description.root,
@@ -99,7 +103,7 @@ export class LotForm {
         [texts.selling.groupRules, [this.#options.root, this.#end.root, this.#tax.root]],
       ]);
       this.#form.append(this.#description.root, row(this.#start.root, value), this.#kind.root,
-        this.#groups.root);
+        this.#kindHint, this.#groups.root);
     }
     this.#form.append(element('div', { className: 'form-end' },
       this.#button, inList?.actions ?? '', statusLine(), this.#link));
@@ -140,7 +144,8 @@ export class LotForm {
     const purpose = { kind: 'new', id: null };
     if (again !== null) Object.assign(purpose, { kind: 'again', id: again });
     if (edit !== null) Object.assign(purpose, { kind: 'edit', id: edit });
-    if (purpose.kind === this.#purpose?.kind && purpose.id === this.#purpose.id) return;
+    const isSame = purpose.kind === this.#purpose?.kind && purpose.id === this.#purpose.id;
+    if (isSame && purpose.kind !== 'edit') return;
     this.#purpose = purpose;
     const save = this.#inList ? texts.selling.saveAndNext : texts.selling.save;
     setText(this.#button, purpose.kind === 'edit' ? save : texts.selling.create);
@@ -154,6 +159,7 @@ export class LotForm {
 
   draw() {
     this.#options.draw();
+    this.#drawKind();
   }
 
   async #load(purpose) {
@@ -200,6 +206,7 @@ export class LotForm {
     if (isOfLot && draft.sale !== this.#sale?.id) {
       for (const name of [...OF_SALE, 'closes_at', 'lot_number']) delete draft.values[name];
     }
+    this.#unsaved.hidden = !isOfLot || this.#purpose.kind !== 'edit';
     this.#put(isOfLot ? draft.values : values);
     this.#images.images = isOfLot ? draft.images : images;
     this.#isFilling = false;
@@ -230,6 +237,12 @@ export class LotForm {
 
   get #draftKey() { return draftKeyOf(this.#purpose); }
 
+  #discardDraft() {
+    saveText(this.#draftKey, 'null');
+    this.#fill(this.#before, JSON.parse(this.#before.images));
+    this.#name.control.focus();
+  }
+
   #saveDraft() {
     if (this.#isFilling || this.#purpose === null || this.#form.inert) return;
     saveText(this.#draftKey, JSON.stringify({
@@ -240,7 +253,19 @@ export class LotForm {
 
   // ---- Hints and preview --------------------------------------------------------------
 
+  // A choice that the sale no longer allows is taken back, or the lot could never be saved.
+  #drawKind() {
+    const sale = this.#model.sales.find(this.#sale?.id);
+    const wasLive = this.#before.live === true;
+    this.#kind.root.hidden = sale?.state !== 'PREVIEW' || !hasCurrentFormat(sale);
+    const isFixed = this.#purpose?.kind === 'edit' && (this.#kind.root.hidden || !this.#inList);
+    if (isFixed && this.#options.isLive !== wasLive) this.#options.isLive = wasLive;
+    this.#kind.value = this.#options.isLive ? 'live' : 'timed';
+    this.#kindHint.hidden = this.#options.isLive === wasLive || this.#form.inert;
+  }
+
   #update() {
+    this.#drawKind();
     const { at, note } = readLocalTime(this.#end.value);
     this.#options.hasEnd = at !== undefined || this.#sale !== null;
     this.#end.root.hidden = this.#options.isLive;
@@ -249,9 +274,6 @@ export class LotForm {
       ? noEnd : formatRelative(at - this.#model.clock.now())));
     this.#start.control.placeholder = formatMoney(0, this.#options.currency);
     this.#start.setHint(this.#purpose?.kind === 'edit' ? '' : this.#options.startInWords);
-    const sale = this.#model.sales.find(this.#sale?.id);
-    this.#kind.root.hidden = sale?.state !== 'PREVIEW' || !hasCurrentFormat(sale);
-    this.#kind.value = this.#options.isLive ? 'live' : 'timed';
     this.#groups?.draw();
     this.#preview.draw({
       name: this.#name.value.trim() || texts.selling.name,
