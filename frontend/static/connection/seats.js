@@ -4,7 +4,7 @@ import { salePath, write } from './writes.js';
 
 /**
  * @param {string} saleId
- * @param {{id: string, name?: string, answer?: string}} change
+ * @param {Api.SeatChange} change
  * @param {OnRetry} [onRetry]
  */
 export function changeSeat(saleId, change, onRetry) {

@@ -119,6 +119,7 @@ declare module '*/storage.js' {
 declare module '*/store.js' {
   class Store {
     readonly loaded: boolean;
+    isDiscarded(id: string): boolean;
     readonly auctions: ReadonlyMap<string, Lot>;
     readonly events: { serial: number; event: LotEvent }[];
     readonly totals: { auctions: number; open: number; bids: number };

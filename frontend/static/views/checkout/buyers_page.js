@@ -25,9 +25,11 @@ import {
 } from '../bill/payment_dialogs.js';
 import { OpenBills } from './open_bills.js';
 
-/** @type {Record<string, [string, (invoice: Party & Partial<Api.Invoice>) => boolean]>} */
+/** @typedef {Party & Pick<Api.Invoice, 'overview' | 'delivery'>} Listed */
+
+/** @type {Record<string, [string, (invoice: Listed) => boolean]>} */
 const FILTERS = {
-  pay: [texts.checkout.toPay, ({ balance }) => balance > 0],
+  pay: [texts.checkout.toPay, ({ balance }) => balance !== 0],
   collect: [texts.checkout.toCollect, ({ overview, delivery }) => (
     Boolean(overview?.uncollected_lots) && delivery?.method !== 'deliver')],
   send: [texts.checkout.toSend, ({ delivery }) => (
@@ -107,7 +109,7 @@ export class BuyersPage extends PartyPage {
     this.#parcels.href = saleHash(id, 'parcels');
     this.#parcels.hidden = this.panel.shown !== null || !this.sale?.delivery;
     const steps = this.#openBills.draw(invoices.length === 0 ? null : this.sale, invoices);
-    return (/** @type {Party & Partial<Api.Invoice>} */ { bidder, overview }) => {
+    return (/** @type {Listed} */ { bidder, overview }) => {
       const { lots = 0, gifts = 0 } = overview ?? {};
       const { problem, state } = steps.get(bidder) ?? {};
       const detail = [lots && texts.checkout.lots({ count: lots }),

@@ -56,6 +56,7 @@ export class PartyPage {
   /** @type {CheckoutFrame<Party[]>} */
   #frame;
   #search;
+  /** @type {ListFilter<Party>} */
   #filter;
   #rows = element('div');
   #progress = button('', () => this.#showAll(), 'text-button');

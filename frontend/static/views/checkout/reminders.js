@@ -3,11 +3,11 @@
 import { readList } from '../../connection/lists.js';
 import { readAccounts } from '../../connection/reads.js';
 import { isRefusal, RequestError } from '../../connection/requests.js';
+import { changePaper } from '../../connection/staff_requests.js';
 import { paperPath, salePath, write } from '../../connection/writes.js';
 import { REMINDERS_AT_ONCE } from '../../limits.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
-import { issueDue } from '../bill/issuing.js';
 import { guestWords } from '../guest_fields/guest_field.js';
 import { isIncomplete } from '../settlement/delivery.js';
 
@@ -35,7 +35,7 @@ export async function mailBills(saleId, seen, onRetry) {
   const present = new Set(invoices.map(stateOf));
   const bills = seen.filter((bill) => present.has(stateOf(bill)));
   for (const bill of bills.filter(getsInvoice)) {
-    await issueDue(bill, paperPath(saleId, 'invoices', bill.bidder), onRetry);
+    await changePaper('POST', `${paperPath(saleId, 'invoices', bill.bidder)}/issue`, {}, onRetry);
   }
   const accounts = bills.flatMap((bill) => (getsInvoice(bill) ? [] : bill.account ?? []));
   while (accounts.length > 0) {
@@ -66,11 +66,12 @@ export function askToRemindEverybody() {
 /**
  * @param {Api.Reminders} fields
  * @param {OnRetry} onRetry
- * @returns {Promise<Api.Reminded>}
  */
 async function send(fields, onRetry) {
   try {
-    return (await write('POST', 'api/settlement/reminders', fields, onRetry)).answer;
+    /** @type {{answer: Api.Reminded}} */
+    const { answer } = await write('POST', 'api/settlement/reminders', fields, onRetry);
+    return answer;
   } catch (error) {
     throw isRefusal(error, 404) ? new RequestError(texts.mails.noServer, 404) : error;
   }

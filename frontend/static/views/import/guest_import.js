@@ -106,7 +106,8 @@ export class GuestImport {
     const sale = this.#saleOf();
     this.fields = {
       ...GUEST_COLUMNS, ...sale && { table: TABLE_COLUMN },
-      ...sale && hasCurrentFormat(sale) && { party_size: PARTY_COLUMN, companions: COMPANIONS_COLUMN },
+      ...sale && hasCurrentFormat(sale)
+        && { party_size: PARTY_COLUMN, companions: COMPANIONS_COLUMN },
     };
     /** @type {Pick<Api.Seats, 'seats'>} */
     const { seats } = sale && marksComing(sale) && sale.seats_taken

@@ -28,8 +28,8 @@ export class LotEditor {
       if (result) listener.closed(result.refused.length > 0 ? result.words : '');
     }, 'link-button');
     this.#form = new LotForm(model, { onSaved: listener.saved, actions: this.#remove });
-    const close = Object.assign(button('×', () => listener.closed(''), 'button button-quiet'),
-      { ariaLabel: texts.operators.closeDialog });
+    const close = button('×', () => listener.closed(''), 'button button-quiet');
+    close.setAttribute('aria-label', texts.operators.closeDialog);
     this.root = element('section', { className: 'lot-editor', hidden: true },
       element('header', {}, this.#title, this.#forGuests, close), this.#form.root);
   }

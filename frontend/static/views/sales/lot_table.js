@@ -101,7 +101,8 @@ export class LotTable {
   draw() {
     this.#all = lotsOf(this.#model, this.#saleId);
     this.root.hidden = this.#all.length === 0;
-    this.#found = this.#filter.apply(this.#all).filter(matcher(this.#search.value)).sort(byCatalogue);
+    this.#found = this.#filter.apply(this.#all).filter(matcher(this.#search.value))
+      .sort(byCatalogue);
     this.#table.show(this.#found.slice(0, this.#most).map((lot) => this.#row(lot)));
     this.#more.hidden = this.#found.length <= this.#most;
     const { length } = this.#chosen;
@@ -141,7 +142,8 @@ export class LotTable {
     const link = element('a', {
       className: 'data', name: `link-${id}`,
       textContent: `${number}. ${shortened(lot.name, TEXT_SHOWN)}`,
-      href: isEditable(lot) ? saleHash(this.#saleId, 'lots', { lot: id }) : hashOf(['auctions', id]),
+      href: isEditable(lot) ? saleHash(this.#saleId, 'lots', { lot: id })
+        : hashOf(['auctions', id]),
       // Without a navigation, the list keeps its place.
       onclick: (event) => {
         if (!isEditable(lot) || event.ctrlKey || event.metaKey) return;

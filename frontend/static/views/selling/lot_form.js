@@ -77,7 +77,7 @@ export class LotForm {
 
   // inList: for the short form beside a list of lots. onSaved() replaces the way to the lot's page,
   // and `actions` stand beside the button.
-  constructor(model, inList = null) {
+  constructor(model, inList) {
     this.#model = model;
     this.#inList = inList;
     this.#options = new RuleOptions(model);
@@ -90,7 +90,7 @@ export class LotForm {
     const { estimate, value, notes } = this.#catalogue;
     this.#form = element('form', { noValidate: true, autocomplete: 'off' },
       this.#unsaved, this.#images.root, this.#name.root, this.#categories);
-    if (inList === null) {
+    if (!inList) {
       this.#form.id = 'create-form';
       this.#form.append(this.#number.root, this.#category.root, this.#description.root,
         row(this.#start.root, this.#end.root), estimate, value, ...notes, this.#tax.root,
@@ -335,7 +335,7 @@ export class LotForm {
     saveText(draftKeyOf(purpose), 'null');
     if (this.#purpose !== purpose) return '';
     this.#purpose = null; // the next time the lot is read again
-    if (this.#inList === null) location.hash = hashOf(['auctions', purpose.id]);
+    if (!this.#inList) location.hash = hashOf(['auctions', purpose.id]);
     else this.#inList.onSaved();
     return '';
   }
