@@ -126,6 +126,7 @@ scenario('from the code on a card to an accepted bid a guest needs five taps and
     await guest.waitFor(dashboard.standing);
     await expectText(dashboard.standing, 'You lead at $81.');
     noteFigure('from the code on a card to the first bid of a guest', guest.seconds, 's', 15);
+    await dashboard.unfold();
     await expectText(dashboard.bids, new RegExp(`^Ann Archer #${number}`));
     await expectText(account(dashboard),
       new RegExp(`^Ann Archer\\s+#${number}\\s+\\$419\\.00 left$`));
@@ -142,7 +143,7 @@ scenario('a link works once, and only the button uses it', async (dashboard) => 
   await join(dashboard, link, 'Ann');
   // The guest scans the card again, to return to the auctions.
   await dashboard.go(hash);
-  await expectText(dashboard.page.getByRole('main'), /You are signed in as Ann #\d+\./);
+  await expectText(dashboard.page.getByRole('main'), /You are signed in as Ann\./);
   await dashboard.page.getByRole('link', { name: 'Continue' }).click();
   await expectCount(dashboard.page.locator('#auctions-title:visible'), 1);
   await withAnother(dashboard, async (other) => {

@@ -55,15 +55,19 @@ test('the checkout offers the page before it issues a document', async (t) => {
   await restore(room);
   const invoice = async () => (await room.api('GET', `invoices/${ann.number}`)).invoice;
   const bill = `#/operators/sales/${room.sale.id}/checkout?party=${ann.number}`;
-  const otto = await room.visit('Otto', 'operator', bill);
+  const otto = await room.visit('Otto', 'operator', bill.replace(/\?.*/, ''));
   const pay = () => otto.part('.payment-form .button-primary').click();
 
   await otto.shows('.restore-notice', texts.restore.unconfirmed);
-  for (const action of [texts.checkout.issue, texts.checkout.issueAll]) {
+  const expectOffer = async (action) => {
     await otto.chooseMore(action);
     await otto.shows('dialog', texts.restore.numbersWarning);
     await otto.confirm(texts.shell.cancel);
-  }
+  };
+  await expectOffer(texts.checkout.issueAll);
+  await otto.go(bill);
+  await otto.shows('.party-panel h3', 'Ann');
+  await expectOffer(texts.checkout.issue);
   await pay();
   await otto.shows('dialog', texts.restore.numbersWarning);
   await otto.inspect('restore-offer');

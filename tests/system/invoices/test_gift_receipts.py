@@ -37,7 +37,7 @@ class ReceiptsTest(ItemsTest, MachinesTest):
     def mailed(self, count: int) -> list[str]:
         def texts() -> list[str]:
             found = [text_of(one) for one in self.server.mails_to("ann@example.org")
-                     if "gift receipt" in one["Subject"]]
+                     if "Gift receipt G" in text_of(one)]
             return found if len(found) >= count else []
 
         return wait_for(texts, 40, f"{count} receipts")

@@ -86,6 +86,15 @@ class Evening(ItemsTest, MachinesTest):
 
         return text_of(wait_for(found, 30, f"{address} has the mail {subject}")[-1])
 
+    def mailed_invoice(self, address: str) -> str:
+        """The invoice can follow the text about a purchase, in the same mail."""
+        def found() -> list[str]:
+            texts = [text_of(mail) for mail in self.server.mails_to(address)]
+            return [text[at.start():] for text in texts
+                    if (at := re.search(r"^Invoice \d+, ", text, re.MULTILINE))]
+
+        return wait_for(found, 30, f"{address} has the invoice")[-1]
+
     def hooks(self, kind: str) -> list[dict]:
         bodies = {message["headers"]["webhook-id"]: json.loads(message["body"])
                   for message in list(self.receiver.messages)}
@@ -185,7 +194,7 @@ class Evening(ItemsTest, MachinesTest):
         for address, guest in guests.items():
             bill = self.invoice(invoice_path(self.gala, guest))
             self.assertEqual(total(bill["documents"], "total"), exact(bill["total"]))
-            texts = [self.mail(address, "Invoice")] if bill["documents"] else []
+            texts = [self.mailed_invoice(address)] if bill["documents"] else []
             if bill["balance"] > 0:
                 texts.append(self.mail(address, f"Please pay £{bill['balance']:,.2f}"))
             for text in texts:

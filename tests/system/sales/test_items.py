@@ -224,7 +224,7 @@ class Machines(ItemsTest, MachinesTest):
 
         def receipts(name: str) -> list[str]:
             return [text_of(one) for one in self.server.mails_to(f"{name}@example.org")
-                    if "gift receipt" in one["Subject"]]
+                    if "Gift receipt G" in text_of(one)]
 
         self.order(appeal, ann, amount=10)
         for guest in guests:
