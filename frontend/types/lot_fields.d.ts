@@ -19,7 +19,7 @@ interface LotField {
   amend?: 'always' | 'open';
   /** It names a person, so an import leaves it out of a line that is marked as anonymous. */
   personal?: true;
-  /** No edit can change it. */
+  /** An import cannot change it. A change of `live` would drop rules that the file does not show. */
   fixed?: true;
   /** It belongs to the lot's place in one sale, so a copy of the sale leaves it out. */
   ofSale?: true;

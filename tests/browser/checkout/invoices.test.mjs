@@ -423,7 +423,7 @@ scenario('a sale without fees has no word about them', async (dashboard) => {
   await operator.request('POST', `/api/sales/${sale.id}/close`, {});
   await expectPlain('#/mine/purchases', /To pay · Fair\s+£5\s/);
   await expectPlain(`#/operators/report?sale=${sale.id}`,
-    /Owed to consignors\s+-£5\.00\s+The house keeps\s+£0\.00/);
+    /Consignors’ share\s+-£5\.00\s+The house keeps\s+£0\.00/);
   for (const [view, name, words] of [
     ['checkout', 'operator', 'Take'], ['consignors', 'Cora', 'Pay out'],
   ]) {

@@ -64,9 +64,9 @@ test('a rehearsal gets more fields than a real copy, and a null keeps its meanin
     { card_limit: 500, guest_limit: null });
 });
 
-test('an edit can change each field that has a column, except the fixed ones', () => {
+test('an import can change each field that has a column, except the fixed ones', () => {
   assert.deepEqual(fieldsWhere(({ kind }) => kind !== 'rule')
-    .filter((name) => !(name in schemas.AuctionChange.properties)),
+    .filter((name) => !(name in schemas.AuctionChange.properties) || name === 'live'),
   fieldsWhere(({ fixed }) => fixed));
 });
 

@@ -104,6 +104,20 @@ class EventMails(ItemsTest, MachinesTest):
         self.assertEqual(event["ORGANIZER"].params["CN"], "Friends")
         self.assertRegex(event["ORGANIZER"], r"^mailto:noreply@[\w.]+$")
 
+    def test_a_gift_beside_a_free_ticket_is_labelled_and_its_receipt_shares_the_mail(self) -> None:
+        self.gavel = self.machine()
+        self.begin()
+        dinner, appeal = self.item(name="Dinner", price=0, admits=True), self.item(name="Roof")
+        ann = self.guest(self.gavel, ANN, "Ann")
+        self.ask("POST", invoice_path(self.gala, ann) + "/payments",
+                 {"amount": 25, "method": "cash", "credit": True})
+        self.ask("POST", self.path + "/purchases", {"lines": [
+            {"item_id": dinner.rsplit("/")[-1], "quantity": 1},
+            {"item_id": appeal.rsplit("/")[-1], "amount": 25}]}, 201, ann.headers)
+        self.assertEqual(self.subjects(ANN)[1:], ["Your ticket for Gala"])
+        self.assertRegex(text_of(self.server.mail_to(ANN, 2)),
+                         r"(?s)Dinner\nGift, Roof\n.*/ticket\n.*Gift receipt G1.*Your gift: £25.00")
+
     def test_mails_follow_the_seats_only_where_the_request_asks_for_that(self) -> None:
         def last_text() -> str:
             return " ".join(text_of(self.server.mail_to(ANN, len(self.subjects(ANN)))).split())
