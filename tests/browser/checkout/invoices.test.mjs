@@ -364,6 +364,7 @@ scenario('a credit note, refund and payout leave a report without open balances'
   await expectPrinted(dashboard,
     /Invoice 3 .* Tax of 7% on €100\.00 €7\.00 .* Balance €0\.00 Key for [^:]+: [\da-f ]+$/);
   assert.deepEqual(await paymentsOf(bob), ['50 cash', '-10 cash', '91 cash']);
+  await shown(page.locator('.page-actions .text-button')).click();
   await dashboard.chooseMore('Print all');
   await expectPrinted(dashboard, /Invoice 1 Item/, /Credit note 2 Amends: Invoice 1/,
     /Invoice 3 Item/);

@@ -146,8 +146,8 @@ test('a guest sees what she owes, where she is outbid, and what is hers', async 
   await ann.press('Give €250');
   await ann.shows('.item-cards', 'Thank you!', '€250 – fills a shelf with books');
   await ann.go('#/mine');
-  await ann.shows('.mine', 'To pay so far', '€460', 'See and pay the bill', 'You are outbid',
-    'Old atlases', 'Bid again', 'You lead', 'Your maximum is €220', 'Yours', 'A cake each month',
+  await ann.shows('.mine', 'You are outbid', 'Old atlases', 'Bid again', 'To pay so far', '€460',
+    'See and pay the bill', 'You lead', 'Your maximum is €220', 'Yours', 'A cake each month',
     '2 × A seat at dinner', 'Gift: A new library');
   await expectText(tabsOf(ann), /^Event\nLots\nGive\nMy lots[^\n]*(\s+\S+){0,2}$/);
   assert.deepEqual(room.problems, []);

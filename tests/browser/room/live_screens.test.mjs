@@ -71,6 +71,7 @@ for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
       ['history', 'history', /Fair warning|Zum Ersten/],
     ]) {
       await phone.go(`#/${path}`);
+      if (path.startsWith('auctions/')) await phone.unfold();
       await expectText(phone.page.locator('.view:visible:not(.live-phone)'), text);
       await look(phone, `phone-${name}`);
     }

@@ -44,6 +44,7 @@ for (const [device, viewport, colorScheme] of [
       await dashboard.go('#/mine');
       await check('mine', expectText(page.locator('.mine'), /Yours/));
       await dashboard.go(`#/auctions/${over.id}`);
+      await dashboard.unfold();
       await check('a lot that is over', expectCount(dashboard.bids, 1));
       await dashboard.sell({ name: `Own, ${device}, ${colorScheme}`, startingBid: '5' });
       await dashboard.sale.getByRole('button', { name: 'Close the lot' }).click();
