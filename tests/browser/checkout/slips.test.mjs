@@ -329,9 +329,9 @@ for (const [language, viewport] of chosenLanguages([
     await expectWords(desk.main, 'Gala');
     await desk.follow(desk.texts.overview.title);
     await desk.showSidebar();
-    const { checkout, settlement, operators } = desk.texts;
+    const { checkout, operators } = desk.texts;
     await expectText(desk.page.getByRole('group', { name: operators.toSettle }).getByRole('link'),
-      [checkout.title, settlement.title, checkout.consignors, checkout.report].join('\n'));
+      [checkout.title, checkout.consignors, checkout.report].join('\n'));
     for (const step of [enterResults, checkOutEarly, payConsignor, refund, closeTheBooks]) {
       await step(desk, evening);
     }
