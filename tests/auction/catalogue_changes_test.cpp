@@ -115,6 +115,13 @@ TEST_CASE("a removed lot frees its number and its end, also if it was withdrawn"
     }
 }
 
+TEST_CASE("a lot that the house has sold before the opening cannot be removed") {
+    ThreeLots b;
+    b.done(close(b.first));
+    b.done(award(b.first, "ann", 20));
+    CHECK(b.code(b.removal(b.first)) == OutcomeCode::sale_state);
+}
+
 TEST_CASE("once a sale has opened, its lots keep their kind and cannot be removed") {
     ThreeLots b;
     const AuctionId stranger = b.done(lot_of(b.sale()));

@@ -181,13 +181,14 @@ OutcomeCode AuctionBook::end_timed_lots(const Sale& sale, const Command& command
     return OutcomeCode::accepted;
 }
 
-// No lot of a sale in preview has had a bid. The lot's journal gets the same act as when the whole
-// sale is discarded, so its proof stays valid.
+// No lot of a sale in preview has had a bid, but the house can have closed and awarded one. The
+// lot's journal gets the same act as when the whole sale is discarded, so its proof stays valid.
 OutcomeCode AuctionBook::remove_lot(Sale& sale, AuctionId id, const Command& command) {
     Auction* const lot = auctions_.find_mutable(id);
     if (lot == nullptr || lot->sale_id() != sale.id) return OutcomeCode::not_found;
     if (lot->is_discarded()) return OutcomeCode::accepted;
-    if (sale.state != SaleState::preview || may_have_bids(*lot)) return OutcomeCode::sale_state;
+    const bool is_sold = is_over(lot->status) && !current_result(*lot).winner.empty();
+    if (sale.state != SaleState::preview || is_sold) return OutcomeCode::sale_state;
     if (is_locked(id)) return OutcomeCode::in_transaction;
     const SteerLot act{id, SaleStep::discard};
     steer(*lot, act);
