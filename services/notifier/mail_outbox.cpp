@@ -74,8 +74,8 @@ void MailOutbox::enqueue(std::int64_t first_new_notice) {
         bit_of(Kind::guest_announcement) | bit_of(Kind::ticket);
     file_.run(
         "INSERT INTO deliveries(webhook_id, notice_id, recipient, due_us)"
-        " SELECT webhooks.id, notices.id, notices.recipient, time_us + iif(kind IN (0, ?10), ?3, "
-        "?4)"
+        " SELECT webhooks.id, notices.id, notices.recipient,"
+        " time_us + iif(kind IN (0, ?10), ?3, ?4)"
         " FROM webhooks JOIN notices ON notices.id >= ?2 AND notices.recipient LIKE '#%'"
         " AND ((?5 >> kind) & 1 OR kind = ?6 AND (reason = ?7 OR instr(reason, ?8)"
         " OR instr(reason, ?9)))"
