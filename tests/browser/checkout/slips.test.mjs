@@ -185,7 +185,7 @@ async function checkOutEarly(desk, { api, language }) {
     checkout.stillLeads({ lots: `2. Clock (${money(20)})` }),
     checkout.asConsignor({ state: checkout.gets({ amount: money(88) }) }));
   await desk.inspect('checkout');
-  await desk.chooseMore(checkout.issueAll);
+  await desk.chooseMore(checkout.issue);
   await expectWords(desk.dialog, checkout.lacksHouseAddress, checkout.lacksTaxNumber);
   await desk.press(texts.shell.cancel);
   await api('PUT', 'house', {
@@ -254,7 +254,7 @@ async function refund(desk) {
   await desk.expectPrinted('credit', invoice.creditNote({ number: 5 }), invoice.amends, money(-15));
 }
 
-async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin, language }) {
+async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin }) {
   const { texts, main, money, page } = desk;
   const { checkout, settlement } = texts;
   await desk.follow(texts.operators.lots);
@@ -284,12 +284,14 @@ async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin, language }
   await desk.follow(checkout.title);
   await desk.find(checkout.buyer, 'moor');
   await expectWords(desk.balance, `${checkout.toPay} ${money(30)}`);
-  await desk.chooseMore(settlement.remind);
+  await page.locator('.page-actions .text-button:visible').click();
+  await desk.press(texts.charging.review);
   await desk.agree();
-  await expectWords(main, settlement.reminded({ count: 1 }));
-  await desk.expectMail('cy', { en: '€30.00', de: '30,00\u00a0€' }[language]);
-  await desk.press(checkout.take({ amount: money(30) }));
+  await expectWords(main, texts.charging.mailed({ count: 1 }));
   await desk.expectMail('cy', texts.invoice.invoice({ number: 6 }));
+  await desk.find(checkout.buyer, 'moor');
+  await desk.press(checkout.take({ amount: money(30) }));
+  await expectWords(desk.balance, texts.invoice.settled);
 
   await desk.follow(checkout.report);
   await expectWords(main, `${texts.report.unpaid} ${money(0).replace(/[.,]00/, '')}`,
@@ -302,7 +304,9 @@ async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin, language }
     { name: 'Jam', starting_bid: 1, currency: 'EUR' });
   await ann.placeBid(auction.id, 7);
   await api('POST', `auctions/${auction.id}/close`, {});
-  await desk.follow(settlement.title);
+  await desk.follow(checkout.title);
+  await page.locator('.menu:not(.line-menu):visible > summary').click();
+  await page.getByRole('link', { name: settlement.byWinner }).click();
   await expectWords(main, 'Vase', 'Lamp');
   await eventually(() => assert.ok(page.url().endsWith(`/sales/${sale.id}/settlement`)));
   await desk.showSidebar();
