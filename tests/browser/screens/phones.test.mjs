@@ -70,6 +70,7 @@ scenario('a phone shows four lots, one filled button and each refusal, also on i
       ['mine', '.mine .card'], ['auctions', '.floor .card'], [`auctions/${ids[0]}`, '.bid-bidder'],
     ]) {
       await dashboard.go(`#/${view}`);
+      if (view.includes('/')) await dashboard.unfold();
       await page.locator(ready).first().waitFor();
       await expectWhole(dashboard, `${view} with large text`);
     }

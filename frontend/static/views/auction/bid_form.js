@@ -139,6 +139,7 @@ export class BidForm {
     this.#other.hidden = isFixed || !own || showsForm;
     this.#cancel.hidden = !showsForm || forGuests || isTypedOnly;
     this.root.classList.toggle('is-opened', !this.#cancel.hidden);
+    this.main.classList.toggle('is-covered', !this.#cancel.hidden);
     this.#guest.hidden = !forGuests;
     this.#form.hidden = !showsForm;
     // One button is filled. The desk always has the form, and it counts once something is typed.
