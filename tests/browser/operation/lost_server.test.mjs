@@ -209,7 +209,8 @@ test('a new server finishes the sale of a lost one', async (t) => {
     await owner.go('#/operators/status');
     await expectText(owner.part('.health-problems'), /off-site copy is failing.*would be lost/s,
       LONG_MS);
-    await eventually(() => assert.match(subjectsOf('Cai').join(), /gift receipt/), LONG_MS);
+    await eventually(
+      () => assert.match(mails.texts(emailOf('Cai')).join(), /Gift receipt G/), LONG_MS);
   });
 
   await step('the sheet restores the house into an empty folder', async () => {
