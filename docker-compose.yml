@@ -15,7 +15,7 @@
 # The data and its scheduled backups are kept in volumes, and `down --volumes` deletes both. All volumes,
 # including those of the five nodes, share one disk. So set BACKUP_VOLUME to a folder on another drive,
 # which must belong to the user 10001. Against the loss of the machine, set up the off-site copy on the page
-# Setup. docs/backup.md explains both, and docs/restore.md these commands:
+# Setup. docs/operators/backup.md explains both, and docs/operators/restore.md these commands:
 #
 #   docker compose run --rm restore --off-site                 restores the off-site copy
 #   docker compose run --rm restore --wait                     restores the last scheduled backup

@@ -3,7 +3,7 @@
 // The limits of the HTTP server and client, of JSON, and of the storage. Those of the services are
 // in services/contract/limits.h. Each comment says what happens at the limit; a number is the
 // status of the response. The last word of a name is the unit. Operators can change some limits
-// with settings (docs/configuration.md); the defaults stand here.
+// with settings (docs/operators/configuration.md); the defaults stand here.
 
 #include <cstddef>
 #include <cstdint>

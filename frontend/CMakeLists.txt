@@ -12,8 +12,7 @@ add_custom_command(OUTPUT ${embedding}
 gavel_embedding_library(gavel_dashboard ${embedding})
 
 # It also has the manual, which scripts/cmake/manual.cmake renders.
-file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/*.md ${PROJECT_SOURCE_DIR}/docs/pictures/*
-     manual/*)
+file(GLOB_RECURSE pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/* manual/*)
 set(renderer ${PROJECT_SOURCE_DIR}/scripts/cmake/manual.cmake)
 set(embedding ${CMAKE_CURRENT_BINARY_DIR}/gavel_manual.cpp)
 file(CONFIGURE OUTPUT pages.txt CONTENT "${pages}")

@@ -118,7 +118,7 @@ require_toolchain() {
         lacking+=("CMake $cmake_version or later${found:+ (found only $found)}")
     [[ ${#lacking[@]} -eq 0 ]] || die "cannot compile Gavel, because this system lacks:
 $(printf '  %s\n' "${lacking[@]}")
-Use Debian 12 or 13, or run Gavel in Docker (docs/installing.md#docker):
+Use Debian 12 or 13, or run Gavel in Docker (docs/organisers/installing.md#docker):
   docker compose up"
 }
 

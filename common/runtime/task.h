@@ -13,8 +13,8 @@
 
 #include "common/runtime/scheduler.h"
 
-// Asynchronous steps that read in the order in which they run. docs/development.md has an example,
-// and the rules for coroutines. Everything here is for the loop's thread only.
+// Asynchronous steps that read in the order in which they run. docs/contributors/development.md has
+// an example, and the rules for coroutines. Everything here is for the loop's thread only.
 
 namespace gavel {
 

@@ -9,8 +9,8 @@
 
 namespace gavel {
 
-// Texts for people in several languages, as ICU messages (docs/languages.md). A language is a tag
-// of BCP 47, like "de" or "pt-BR". Its const functions may be called on any thread.
+// Texts for people in several languages, as ICU messages (docs/organisers/languages.md). A language
+// is a tag of BCP 47, like "de" or "pt-BR". Its const functions may be called on any thread.
 class Catalogue {
   public:
     // The language of the texts that all others are translated from.

@@ -167,9 +167,9 @@ struct PeerStatus {
     bool recently_heard = false;
 };
 
-// The Raft algorithm for one node (docs/consensus.md). The core does no I/O and has no clock and
-// no threads. Ticks, messages, proposals and completions go in; a Ready comes out. The same inputs
-// and seed give the same outputs.
+// The Raft algorithm for one node (docs/contributors/consensus.md). The core does no I/O and has no
+// clock and no threads. Ticks, messages, proposals and completions go in; a Ready comes out. The
+// same inputs and seed give the same outputs.
 //
 // Used by one thread at a time. After any call, has_ready() says whether take_ready() has work.
 class RaftCore {

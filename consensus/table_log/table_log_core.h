@@ -20,7 +20,8 @@ class LogUnusable : public std::runtime_error {
 };
 
 // Decides for one process which transaction comes next: what to insert, what to insert again, when
-// to take the log over and when to give it up. docs/consensus.md explains the protocol.
+// to take the log over and when to give it up. docs/contributors/consensus.md explains the
+// protocol.
 //
 // The core does no I/O and has no clock. A driver runs one transaction at a time:
 //

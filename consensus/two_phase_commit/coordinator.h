@@ -83,7 +83,7 @@ struct Result {
     auto operator<=>(const Result&) const = default;
 };
 
-// The rules of a coordinator (docs/consensus.md). A value without I/O, clock and
+// The rules of a coordinator (docs/contributors/consensus.md). A value without I/O, clock and
 // threads; its state may be lost in a crash. After each call the caller sends the messages of
 // take_output().
 //

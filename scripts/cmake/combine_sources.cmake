@@ -1,5 +1,5 @@
 # Several sources of a target are compiled as one unit, since they need the same headers and templates
-# (docs/development.md). A unit includes them by their paths in the tree, so that the compiler's cache
+# (docs/contributors/development.md). A unit includes them by their paths in the tree, so that the compiler's cache
 # serves every clone; CMAKE_UNITY_BUILD has absolute paths.
 set(sources_in_a_unit 16)
 # A unit costs seconds however small it is, so the last one takes a small rest.

@@ -6,6 +6,7 @@
 #   CMARK_GFM  the program
 cmake_minimum_required(VERSION 3.25)
 include(${CMAKE_CURRENT_LIST_DIR}/embed.cmake)
+set(readers organisers/|operators/|api/|contributors/)  # the folders of docs/
 
 # Gives each heading of the page the id that links in the manual use.
 function(add_heading_ids page)
@@ -25,7 +26,9 @@ endfunction()
 function(render source name)
   execute_process(COMMAND ${CMARK_GFM} --extension table ${source}
     OUTPUT_VARIABLE BODY COMMAND_ERROR_IS_FATAL ANY)
-  string(REGEX REPLACE "href=\"([A-Za-z-]+)\\.md" "href=\"\\1.html" BODY "${BODY}")
+  # The pages are served from one folder, so that an address does not depend on the page's reader.
+  string(REGEX REPLACE "href=\"(\\.\\./)?(${readers})?([A-Za-z-]+)\\.md" "href=\"\\3.html" BODY "${BODY}")
+  string(REPLACE "src=\"../pictures/" "src=\"pictures/" BODY "${BODY}")
   string(REPLACE "href=\"README.html" "href=\"index.html" BODY "${BODY}")
   # The source files are not in the executable, so their names become plain text.
   string(REGEX REPLACE "<a href=\"\\.\\./[^\"]*\">(([^<]|</?code>)*)</a>" "\\1" BODY "${BODY}")
@@ -38,7 +41,7 @@ function(render source name)
 endfunction()
 
 file(REMOVE_RECURSE ${MANUAL})
-file(GLOB sources ${ROOT}/docs/*.md)
+file(GLOB_RECURSE sources ${ROOT}/docs/*.md)
 foreach(source IN LISTS sources)
   get_filename_component(name ${source} NAME_WE)
   render(${source} ${name})

@@ -14,13 +14,14 @@ class BackupFolder;
 class FileLock;
 struct BackupChoice;
 
-// The commands `gavel backup` and `gavel restore` (docs/backup.md, docs/restore.md). All return a
-// sentence on what they did, and throw std::runtime_error with one that says what to do.
+// The commands `gavel backup` and `gavel restore` (docs/operators/backup.md,
+// docs/operators/restore.md). All return a sentence on what they did, and throw std::runtime_error
+// with one that says what to do.
 
 // Ends the warning of each way back to an older state.
 inline constexpr const char* invoice_numbers_warning =
     "Later numbers may have been issued, and would be given out again; before the next invoice "
-    "or payment, see docs/restore.md, \"Numbers after a restore\"";
+    "or payment, see docs/operators/restore.md, \"Numbers after a restore\"";
 
 // For a log that was restored with the tools of PostgreSQL: logs the warning, and returns the entry
 // that begins a generation.

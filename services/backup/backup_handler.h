@@ -12,7 +12,7 @@
 
 namespace gavel {
 
-// Sends the log of one node of the auction service to `gavel backup` (docs/backup.md):
+// Sends the log of one node of the auction service to `gavel backup` (docs/operators/backup.md):
 //
 //     GET /backup/log?after=N  the entries after N, in the form of read_entries(), or a part of
 //                              them. `Gavel-Index` is the last entry of this node, which has every

@@ -73,7 +73,8 @@ void write_people(const PeopleRecords& records, const std::string& path) {
 }
 
 constexpr const char* notice_of_wait =
-    "The house waits until an operator confirms the restore in the dashboard (docs/restore.md)";
+    "The house waits until an operator confirms the restore in the dashboard "
+    "(docs/operators/restore.md)";
 
 // Also for a backup without invoices: the first ones may have been issued after it.
 std::string warning_about_invoices(const CheckedBackup& checked) {

@@ -45,7 +45,7 @@ std::optional<std::string> id_of_unused_log(const std::string& log);
 // index 0, and an empty record in the last one. Returns the number of entries.
 std::size_t export_log(const std::string& log, const std::string& file_path);
 
-// Writes the proofs of all auctions (docs/proofs.md) to a new file, except those with
+// Writes the proofs of all auctions (docs/api/proofs.md) to a new file, except those with
 // bids that are still secret. Returns the number of auctions.
 std::size_t export_public(const std::string& log, const std::string& file_path);
 

@@ -41,7 +41,7 @@
 
 namespace gavel::gateway {
 
-// The gateway: the public REST API, the event stream (docs/api.md), and the API of an earlier
+// The gateway: the public REST API, the event stream (docs/api/api.md), and the API of an earlier
 // platform written in Go (go_dialect_handler.h). Auctions are read from the gateway's own view; the
 // services behind the gateway answer everything else. This class puts the parts together; the
 // routes are in route_table.cpp. Loop thread only; borrows the host and the clients.

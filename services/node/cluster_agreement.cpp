@@ -124,7 +124,7 @@ void ClusterAgreement::report_clock(LogNode::Id node, std::int64_t offset_us,
     service_logger("auction_service")
         ->warn(
             "the clocks disagree: that of node {} is {} s {} this machine's; set the wrong one "
-            "(docs/cluster.md, \"Clocks\")",
+            "(docs/operators/cluster.md, \"Clocks\")",
             node, (std::abs(offset_us) + 500'000) / 1'000'000,
             offset_us > 0 ? "ahead of" : "behind");
 }

@@ -34,7 +34,8 @@ void SecondHouseGuard::note(const JSONRequest& request) {
     } else if (is_first) {
         logger->warn(
             "a machine at {} takes this address for a member of another cluster; this house has "
-            "data and goes on, but check DATA_DIR (docs/cluster.md, \"The first machine\")",
+            "data and goes on, but check DATA_DIR (docs/operators/cluster.md, \"The first "
+            "machine\")",
             request.peer());
     }
 }
@@ -42,7 +43,8 @@ void SecondHouseGuard::note(const JSONRequest& request) {
 std::string SecondHouseGuard::refusal() const {
     if (!was_called_ || (!is_proven_ && has_data())) return {};
     return "this machine has a new data folder, but a running cluster has a member at its address; "
-           "correct DATA_DIR, or let it return with JOIN (docs/cluster.md, \"The first machine\"), "
+           "correct DATA_DIR, or let it return with JOIN (docs/operators/cluster.md, \"The first "
+           "machine\"), "
            "or start it with NEW_HOUSE=1 to begin another house";
 }
 

@@ -521,7 +521,8 @@ int run(std::vector<std::string> arguments) {
                             "the folder of the backup, a downloaded file, or - for standard input");
     add_restore_options(*restore, named, source);
     restore->footer(
-        "In a terminal, it asks whether to wait, or for the recovery sheet. See docs/restore.md.");
+        "In a terminal, it asks whether to wait, or for the recovery sheet. See "
+        "docs/operators/restore.md.");
 
     VolumeRestore volumes;
     command = add("restore-volumes", "check a backup, and write it to the folders of all services",

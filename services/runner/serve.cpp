@@ -53,7 +53,8 @@ void warn_of_weak_secret(const Settings& settings) {
     if (!is_weak_secret(settings.secrets.cluster)) return;
     service_logger("gavel")->warn(
         "the cluster's secret is too weak for a TLS key, because somebody who records a handshake "
-        "can try to guess it; replace it with at least {} random characters (docs/cluster.md, "
+        "can try to guess it; replace it with at least {} random characters "
+        "(docs/operators/cluster.md, "
         "\"Replacing the secret\")",
         limits::strong_secret_bytes);
 }

@@ -6,7 +6,7 @@
 #include <string>
 
 // The services, with their names and addresses. runner/process_services.cpp makes them
-// (docs/recipes.md, "Adding a service").
+// (docs/contributors/recipes.md, "Adding a service").
 
 namespace gavel {
 

@@ -10,7 +10,7 @@
 #include "services/settings/settings.h"
 
 // The one table of all settings. From it follow Settings::read(), the help, the names that a file
-// of settings may have, and the settings of the page Setup (docs/recipes.md, "Adding a
+// of settings may have, and the settings of the page Setup (docs/contributors/recipes.md, "Adding a
 // setting").
 
 namespace gavel {

@@ -76,7 +76,7 @@ SetupAgent::SetupAgent(const Parts& parts)
                !settings.backup_url) {
         service_logger("gavel")->warn(
             "BACKUP_DIR has no effect with this SERVICE or AUCTION_LOG=memory:; see "
-            "docs/backup.md");
+            "docs/operators/backup.md");
     }
 }
 

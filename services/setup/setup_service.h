@@ -21,10 +21,10 @@ class MetricsPage;
 class SetupAgent;
 struct SetupReports;
 
-// The work behind the page Setup (docs/setup.md). It saves changes, shows what the responsible
-// processes really use, and passes tests and backups to their SetupAgent. It has no port. Only the
-// gateway of this process calls it, after checking the caller (gateway/house/setup_api.h). Loop
-// thread only; borrows all parts.
+// The work behind the page Setup (docs/organisers/setup.md). It saves changes, shows what the
+// responsible processes really use, and passes tests and backups to their SetupAgent. It has no
+// port. Only the gateway of this process calls it, after checking the caller
+// (gateway/house/setup_api.h). Loop thread only; borrows all parts.
 class SetupService : public JSONRequestHandler {
   public:
     struct Parts {

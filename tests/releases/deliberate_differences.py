@@ -1,4 +1,4 @@
-"""Every difference from a release that stays on purpose. docs/upgrading.md explains each title."""
+"""Every difference from a release that stays on purpose. upgrading.md explains each title."""
 
 from __future__ import annotations
 

@@ -79,7 +79,7 @@ class Tiers(unittest.TestCase):
             [f"{name}_machine" for name in names] + [f"{names[-1]}_cluster", f"{names[-1]}_backup"])
 
     def test_the_manual_says_when_to_run_each_campaign(self):
-        manual = (ROOT / "docs/development.md").read_text()
+        manual = (ROOT / "docs/contributors/development.md").read_text()
         section = manual.split("### Campaigns\n")[1].split("\n#")[0]
         self.assertCountEqual(re.findall(r"^\| `(\w+)` \|", section, re.MULTILINE),
                               re.findall(r"^\[campaign (\w+)\]", TABLE, re.MULTILINE))

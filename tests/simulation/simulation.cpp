@@ -317,7 +317,7 @@ void Simulation::check(Node& node) {
     invariants_->check(*node.core);
 }
 
-// The driver's loop (docs/consensus.md).
+// The driver's loop (docs/contributors/consensus.md).
 void Simulation::pump(Node& node) {
     while (node.core != nullptr && node.core->has_ready()) {
         auto ready = node.core->take_ready();

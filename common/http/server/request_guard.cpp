@@ -143,7 +143,7 @@ void RequestGuard::check_client(const JSONRequest& request) const {
                (is_public(request.client()) || request.client() == unknown_client)) {
         throw HTTPError(403,
                         "this server serves private networks only; to serve everybody, set "
-                        "ACCESS=accounts, or ACCESS=open, as docs/security.md explains");
+                        "ACCESS=accounts, or ACCESS=open, as docs/operators/security.md explains");
     }
 }
 

@@ -4,7 +4,7 @@
 
 namespace gavel {
 
-// The setting CLUSTER_TLS (docs/cluster.md, "TLS between machines").
+// The setting CLUSTER_TLS (docs/operators/cluster.md, "TLS between machines").
 enum class TLSMode : std::uint8_t {
     off,
     prefer,   // accepts both; connects without TLS only to a peer that has none

@@ -10,7 +10,7 @@
 #include "common/logging/logging.h"
 #include "common/runtime/scheduler.h"
 
-// Following one request through the services (docs/monitoring.md).
+// Following one request through the services (docs/operators/monitoring.md).
 //
 // A client asks for a trace with trace_header. If the gateway finds that the caller is an operator,
 // it attaches a Trace to the request. Each call that follows from such a request gets the header,

@@ -15,7 +15,7 @@
 
 namespace gavel::raft {
 
-// Notices a crash of the leader long before the election timeout (docs/consensus.md).
+// Notices a crash of the leader long before the election timeout (docs/contributors/consensus.md).
 //
 // A follower always has a request `GET /raft/watch` waiting at its leader. The operating system
 // closes that connection when the leader's process ends. The follower then probes the leader, and

@@ -27,8 +27,9 @@ namespace gavel::raft {
 
 const char* const after_damage =
     "; restore a single machine from a backup, to which gavel backup --offline may first add the "
-    "newest bids (docs/restore.md, \"A damaged log\"); a node of a cluster has lost its votes and "
-    "must join again under a new id (remove it from the cluster, move its data folder away and "
+    "newest bids (docs/operators/restore.md, \"A damaged log\"); a node of a cluster has lost its "
+    "votes and must join again under a new id (remove it from the cluster, move its data folder "
+    "away and "
     "keep it, add the node)";
 
 namespace {

@@ -21,8 +21,9 @@
 
 namespace gavel::raft {
 
-// Runs a RaftCore: the loop of docs/consensus.md. Ticks come from the loop's timers, the disk has
-// its own thread, messages are sent while it writes, and committed entries are applied on the loop.
+// Runs a RaftCore: the loop of docs/contributors/consensus.md. Ticks come from the loop's timers,
+// the disk has its own thread, messages are sent while it writes, and committed entries are applied
+// on the loop.
 //
 // Loop thread only. Borrows all Parts. `disk` must run its tasks in order on one thread; the driver
 // alone uses `storage`.

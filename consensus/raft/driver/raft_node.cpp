@@ -98,7 +98,7 @@ RaftNode::RaftNode(Host& host, const NodeSettings& settings, MakeReader make_rea
     throw std::runtime_error(settings.log_path +
                              ": the log is missing, and with it the votes of this node; move the "
                              "data folder away and keep it, and let the node "
-                             "join again (docs/cluster.md, \"A lost disk\")");
+                             "join again (docs/operators/cluster.md, \"A lost disk\")");
 }
 
 RaftNode::~RaftNode() = default;

@@ -21,7 +21,7 @@
 
 namespace gavel::raft {
 
-// The settings of one node (docs/cluster.md). Without `peers` and `join_url` the node
+// The settings of one node (docs/operators/cluster.md). Without `peers` and `join_url` the node
 // starts a cluster of its own, which others can join.
 struct NodeSettings {
     NodeId id = no_node;                  // no_node: from the data folder or the cluster

@@ -14,8 +14,8 @@
 
 namespace gavel::table_log {
 
-// The log's tables in PostgreSQL (docs/postgresql.md). It has two connections: one for the
-// transactions of the log, and one for everything else. Both are opened again after a failure.
+// The log's tables in PostgreSQL (docs/operators/postgresql.md). It has two connections: one for
+// the transactions of the log, and one for everything else. Both are opened again after a failure.
 class PostgresDatabase : public LogDatabase {
   public:
     // `url`: a connection string of libpq. If the tables were restored with the tools of

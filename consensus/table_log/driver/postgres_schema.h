@@ -103,7 +103,7 @@ SELECT CASE WHEN has_function_privilege('pg_control_system()', 'EXECUTE') THEN g
 
 // A dump carries the row of gavel.origin to another server or to new tables, where it no longer
 // describes its place. A standby has the same place as its primary. An operator may have created
-// the table before this step (docs/postgresql.md).
+// the table before this step (docs/operators/postgresql.md).
 inline const std::string origin_schema = std::string(R"(
 CREATE OR REPLACE FUNCTION gavel.place() RETURNS text LANGUAGE sql AS $$
     SELECT system_identifier || '/' || 'gavel.entries'::regclass::oid FROM pg_control_system() $$;

@@ -1,4 +1,4 @@
-// The stages of a lot that an auctioneer calls (docs/live-api.md).
+// The stages of a lot that an auctioneer calls (docs/api/live-api.md).
 
 /** The bidder in the room, until the clerk enters a paddle. */
 export const ROOM = '#room';

@@ -1,4 +1,4 @@
-// Checks the hash chain of a proof (docs/proofs.md): each line has the SHA-256 of the
+// Checks the hash chain of a proof (docs/api/proofs.md): each line has the SHA-256 of the
 // one before it, and opened secrets match their commitments. `gavel verify` also checks that the
 // rules lead to the winner and the price.
 

@@ -1,4 +1,4 @@
-// Stores the receipts for the user's bids, newest last (docs/proofs.md).
+// Stores the receipts for the user's bids, newest last (docs/api/proofs.md).
 
 import { RECEIPTS_KEPT } from '../limits.js';
 import { texts } from '../texts/texts.js';

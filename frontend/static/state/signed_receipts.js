@@ -1,5 +1,5 @@
 // Stores the receipts that the house has signed for the user's bids, and compares them with what
-// this browser has sent (docs/proofs.md).
+// this browser has sent (docs/api/proofs.md).
 
 import { bytesOf, fromHex, toHex } from '../format/text.js';
 import { SIGNED_RECEIPT_CHARACTERS } from '../limits.js';

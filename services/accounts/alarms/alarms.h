@@ -10,7 +10,7 @@
 namespace gavel::accounts {
 
 // Decides when the operators are mailed about the problems of the verdict on health
-// (docs/monitoring.md, "Mails about problems"). Pure.
+// (docs/operators/monitoring.md, "Mails about problems"). Pure.
 class Alarms {
   public:
     struct Problem {

@@ -107,7 +107,7 @@ class RepositoryHandler : public JSONRequestHandler {
         service_logger("auction_service")
             ->warn(
                 "this house was restored on another server while this one was stopped; it waits "
-                "until an operator decides (docs/restore.md, \"Two servers\")");
+                "until an operator decides (docs/operators/restore.md, \"Two servers\")");
         co_await set(superseded_setting, std::to_string(house_.clock().now_us()));
     }
 

@@ -10,7 +10,7 @@
 namespace gavel::auction {
 
 // The header Gavel-Salt, with which a bidder can open the commitment to her own amount
-// (docs/proofs.md). Anybody who knows a salt can find the amount by trying all amounts. So the
+// (docs/api/proofs.md). Anybody who knows a salt can find the amount by trying all amounts. So the
 // header is sent only in response to the bid, or to a repetition of it, which contains the amount
 // anyway.
 class SaltHeader {

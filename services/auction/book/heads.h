@@ -57,7 +57,7 @@ struct HeadsOfDay {
     }
 };
 
-// Writes heads in their published form (docs/proofs.md), piece by piece: JSON Lines with
+// Writes heads in their published form (docs/api/proofs.md), piece by piece: JSON Lines with
 // a header and a line for each auction. Owns the heads.
 class HeadsWriter {
   public:

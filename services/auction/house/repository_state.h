@@ -10,8 +10,9 @@ namespace gavel::auction {
 
 class AuctionBook;
 
-// What the house has learned from the listings of its off-site repository (docs/restore.md). It is
-// a setting in the log, so it outlasts restarts and elections. Times are Unix times.
+// What the house has learned from the listings of its off-site repository
+// (docs/operators/restore.md). It is a setting in the log, so it outlasts restarts and elections.
+// Times are Unix times.
 struct RepositoryState {
     static constexpr const char* setting = "off-site";
     struct Copy {

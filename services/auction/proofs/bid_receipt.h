@@ -11,7 +11,7 @@
 #include "common/base/signature.h"
 #include "services/auction/rules/auction_result.h"
 
-// The file of a signed bid receipt (docs/proofs.md):
+// The file of a signed bid receipt (docs/api/proofs.md):
 //
 //     {"signed": STATEMENT, "public_key": PEM, "signature": BASE64, "openings": [{salt, value}]}
 //

@@ -13,7 +13,7 @@
 
 namespace gavel::auction {
 
-// Writes the proof of an auction (docs/proofs.md) in pieces: the lines of its journal, and the
+// Writes the proof of an auction (docs/api/proofs.md) in pieces: the lines of its journal, and the
 // secrets that are public by now. The proof has the state at the time of the constructor: later
 // acts are not in it. It depends only on the book, so every node writes the same one.
 class ProofWriter {

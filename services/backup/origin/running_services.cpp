@@ -175,7 +175,7 @@ class BackedUpService {
         if (is_gone) return std::nullopt;
         throw std::runtime_error("the " + service_ + " at " + why +
                                  ". If the server cannot run or has lost its majority, stop it and "
-                                 "add --offline (docs/backup.md, \"A stopped machine\")");
+                                 "add --offline (docs/operators/backup.md, \"A stopped machine\")");
     }
 
     // Like get(), for data that a service always has.

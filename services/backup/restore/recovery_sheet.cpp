@@ -49,7 +49,7 @@ OffSiteSettings with_recovery_sheet(OffSiteSettings settings) {
     if (settings.repository.empty()) {
         throw std::runtime_error(
             "BACKUP_REPOSITORY is not set; set the lines of the recovery sheet as variables, or "
-            "enter them in a terminal (docs/restore.md)");
+            "enter them in a terminal (docs/operators/restore.md)");
     }
     settings.repository = off_site::with_absolute_path(settings.repository);
     return settings;

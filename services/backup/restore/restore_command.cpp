@@ -41,7 +41,7 @@ std::string require_unused_house(const RestoreTarget& target) {
     throw std::runtime_error(
         "the house in " + target.data_dir +
         " has lots, sales or accounts, so nothing was changed. To replace it, first move it away "
-        "(docs/restore.md, \"Restoring the installed service\")");
+        "(docs/operators/restore.md, \"Restoring the installed service\")");
 }
 
 // REQUIRES: the service is stopped

@@ -68,7 +68,8 @@ off_site::Snapshot choose_chain_end(const off_site::Snapshots& all) {
     const std::string choices = conflict_in(all) + ":\n" + table_of(ends) + '\n';
     if (!terminal::is_attended()) {
         throw std::runtime_error(
-            choices + "Nothing was restored. Choose one with --snapshot ID (docs/restore.md)");
+            choices +
+            "Nothing was restored. Choose one with --snapshot ID (docs/operators/restore.md)");
     }
     std::cerr << "You must choose, because " << choices;
     for (;;) {
@@ -160,7 +161,8 @@ bool operator_wants_wait() {
     if (answer) return *answer;
     std::cerr << "Nobody answered, so the restored house will not wait. To make it wait, do not "
                  "start it,\n"
-                 "and repeat the restore with --wait into an empty DATA_DIR (docs/restore.md).\n";
+                 "and repeat the restore with --wait into an empty DATA_DIR "
+                 "(docs/operators/restore.md).\n";
     return false;
 }
 

@@ -5,8 +5,8 @@
 
 namespace gavel {
 
-// How often backups begin (docs/backup.md, "The pace"). A run is a backup and its off-site copy.
-// Pure; times are Unix times.
+// How often backups begin (docs/operators/backup.md, "The pace"). A run is a backup and its
+// off-site copy. Pure; times are Unix times.
 class BackupPace {
   public:
     // See HouseProgress::is_busy. The house stays busy for a while after this call, which covers

@@ -31,7 +31,7 @@ struct BackupRecord {
     // An empty diagnosis is a success.
     void note_attempt(const Diagnosis& found, std::int64_t now_s);
 
-    // The schedule (docs/backup.md). For `is_busy`, see BackupPace.
+    // The schedule (docs/operators/backup.md). For `is_busy`, see BackupPace.
     bool needs_backup(const House& house, std::int64_t now_s, std::int64_t interval_s) const;
     bool needs_verification(std::int64_t now_s, bool is_busy = false) const;
     // Either of the two is due.

@@ -11,7 +11,7 @@ inline constexpr std::int64_t download_wait_ms = 25'000;
 inline constexpr std::int64_t download_keep_ms = 60'000;   // a backup that nobody has fetched
 inline constexpr std::int64_t backup_retry_seconds = 300;  // after a failure
 
-// ---- The pace of backups (docs/backup.md) ------------------------------------------------------
+// ---- The pace of backups (docs/operators/backup.md) --------------------------------------------
 inline constexpr std::int64_t fast_backup_seconds = 15;
 inline constexpr std::int64_t slow_backup_seconds = 3'600;
 inline constexpr std::int64_t backup_cpu_us_per_second = 100'000;

@@ -15,7 +15,8 @@ namespace gavel {
 
 // Lists the off-site repository, and tells the house what other servers have copied there. Only a
 // listing shows that the house was restored elsewhere, or that a restore has left out a newer copy
-// (docs/restore.md). It writes nothing to the repository, so it also runs while the house waits.
+// (docs/operators/restore.md). It writes nothing to the repository, so it also runs while the house
+// waits.
 //
 // Loop thread only; borrows the host and the client.
 class OffSiteListing {

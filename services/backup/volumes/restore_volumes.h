@@ -13,9 +13,9 @@ struct VolumeRestore {
     bool replaces = false;  // the folders may contain data, which is set aside
 };
 
-// `gavel restore-volumes` (docs/restore.md, "Docker Compose"). The nodes of RAFT_PEERS all get the
-// same log, and form a new Raft group with their usual settings. If AUCTION_SERVICE_URL is set to a
-// single URL, the auction service gets the log instead.
+// `gavel restore-volumes` (docs/operators/restore.md, "Docker Compose"). The nodes of RAFT_PEERS
+// all get the same log, and form a new Raft group with their usual settings. If AUCTION_SERVICE_URL
+// is set to a single URL, the auction service gets the log instead.
 //
 // Returns a report, and throws std::runtime_error with a sentence that says what to do.
 std::string restore_volumes(const VolumeRestore& options);

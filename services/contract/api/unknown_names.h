@@ -12,7 +12,7 @@
 #include "services/contract/api/operation.h"
 
 // Compares the field names and query parameters of a request with those of its operation
-// (docs/api.md#unknown-fields).
+// (docs/api/api.md#unknown-fields).
 
 namespace gavel::api {
 

@@ -17,7 +17,7 @@
 
 namespace gavel::gateway {
 
-// The public API of accounts (docs/accounts.md). It joins what two services know: the auction
+// The public API of accounts (docs/api/accounts.md). It joins what two services know: the auction
 // service has rights and credentials, and checks every change; the accounts service reads and
 // changes people. Loop thread only; borrows all parts.
 class AccountsAPI {

@@ -20,7 +20,7 @@
 
 namespace gavel::gateway {
 
-// Collects the gateway's rows for the audit log (docs/security.md), and sends them to
+// Collects the gateway's rows for the audit log (docs/operators/security.md), and sends them to
 // the accounts service once a second. While that service is down, rows wait here up to a limit; no
 // request waits for them. Loop thread only; borrows the scheduler and the client.
 class AuditQueue {

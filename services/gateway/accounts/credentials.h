@@ -35,8 +35,8 @@ std::string link_with(std::string_view secret, const std::string& public_url);
 std::string_view secret_in(std::string_view link);
 
 // A setup link signs a browser in like any link, and also lets it change the settings
-// (docs/setup.md). It ends with a tag that only a holder of the cluster's secret can compute. No
-// route returns a tag, so neither an operator nor ADMIN_TOKEN can make such a link.
+// (docs/organisers/setup.md). It ends with a tag that only a holder of the cluster's secret can
+// compute. No route returns a tag, so neither an operator nor ADMIN_TOKEN can make such a link.
 std::string setup_link_with(std::string_view secret, const std::string& dashboard_url,
                             const std::string& cluster_secret);
 bool is_setup_link(std::string_view link, const std::string& cluster_secret);

@@ -14,7 +14,7 @@
 
 namespace gavel::gateway {
 
-// The public API of links, tokens and sessions (docs/accounts.md). It makes their secrets; the
+// The public API of links, tokens and sessions (docs/api/accounts.md). It makes their secrets; the
 // auction service has their hashes, and checks each request. Loop thread only; borrows all parts.
 class CredentialsAPI {
   public:

@@ -17,9 +17,9 @@
 
 namespace gavel::gateway {
 
-// The routes by which a person signs in (docs/accounts.md), or follows another link of a mail. The
-// accounts service checks a passkey, a code, a mailed link or the provider's answer; the auction
-// service exchanges a link for a cookie. Loop thread only; borrows all parts.
+// The routes by which a person signs in (docs/api/accounts.md), or follows another link of a mail.
+// The accounts service checks a passkey, a code, a mailed link or the provider's answer; the
+// auction service exchanges a link for a cookie. Loop thread only; borrows all parts.
 class SignInAPI {
   public:
     struct Parts {

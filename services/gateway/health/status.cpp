@@ -124,7 +124,7 @@ void warn_of_public_peers(const std::vector<std::string>& hosts,
         service_logger("gavel")->warn(
             "the peer {} has a public address or name, and secrets, names and sealed bids can "
             "travel to it in clear text; set CLUSTER_TLS=require (for PostgreSQL: "
-            "sslmode=verify-full) or use a private network, as docs/security.md explains",
+            "sslmode=verify-full) or use a private network, as docs/operators/security.md explains",
             host);
     }
 }

@@ -16,7 +16,7 @@ enum class HealthState : std::uint8_t {
 };
 inline constexpr std::array health_state_names = {"ok", "degraded", "down"};
 
-// docs/troubleshooting.md lists the codes and their subjects.
+// docs/operators/troubleshooting.md lists the codes and their subjects.
 struct HealthProblem {
     std::string code;
     std::string subject = {};

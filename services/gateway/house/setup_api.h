@@ -23,8 +23,8 @@ struct SetupLinks {
     std::string other_secret = {};                                 // see SetupSessions
 };
 
-// The routes under /api/setup (docs/setup.md). It decides who may use them; the process has the
-// settings, and does the work. Loop thread only; borrows all parts.
+// The routes under /api/setup (docs/organisers/setup.md). It decides who may use them; the process
+// has the settings, and does the work. Loop thread only; borrows all parts.
 class SetupAPI {
   public:
     struct Parts {

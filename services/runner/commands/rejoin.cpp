@@ -76,7 +76,7 @@ std::string rejoin_cluster(bool replaces) {
     if (settings.raft.peers.size() <= 1) {
         throw ConfigError(
             "this command needs the settings of a node with SERVICE=raft_node and RAFT_PEERS; for "
-            "other machines, see docs/cluster.md, \"A lost disk\"");
+            "other machines, see docs/operators/cluster.md, \"A lost disk\"");
     }
     settings.read_secrets();
     const std::string& log = settings.raft.log_path;

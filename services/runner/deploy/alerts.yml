@@ -96,7 +96,7 @@ groups:
             The auctions continue, but the cluster survives the loss of fewer machines than it should.
           action: >-
             Start this machine, or repair its network. If it is lost for ever, remove it from the
-            cluster and let another one join (docs/cluster.md).
+            cluster and let another one join (docs/operators/cluster.md).
 
       - alert: GavelShowsOldPrices
         expr: gavel_feed_connected == 0 or gavel_feed_lag_entries > 1000

@@ -1,5 +1,5 @@
 # The configuration of a Prometheus that runs in the network of docker-compose.yml. It needs alerts.yml
-# and gavel.token in the same folder; see docs/monitoring.md.
+# and gavel.token in the same folder; see docs/operators/monitoring.md.
 
 global:
   scrape_interval: 15s

@@ -1,5 +1,5 @@
 # Prometheus collects the metrics of all ports. Copy this folder's prometheus.yml and alerts.yml to
-# /etc/prometheus, beside gavel.token: docs/monitoring.md explains how to make this file.
+# /etc/prometheus, beside gavel.token: docs/operators/monitoring.md explains how to make this file.
 # For docker-compose.yml, use prometheus-compose.yml instead.
 
 global:

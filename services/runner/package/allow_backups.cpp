@@ -98,9 +98,10 @@ std::string allow_backups(const std::string& folder) {
     fs::create_directory(path);
     run_program({"chown", "--recursive", "gavel:gavel", name});  // may fail: FAT has no owners
     if (!run_program({"runuser", "--user", "gavel", "--", "test", "-w", name}).has_succeeded) {
-        throw std::runtime_error("the user gavel cannot write to " + name +
-                                 ": the drive or a parent folder is accessible only to another "
-                                 "user. docs/backup.md says how to mount a drive for backups");
+        throw std::runtime_error(
+            "the user gavel cannot write to " + name +
+            ": the drive or a parent folder is accessible only to another "
+            "user. docs/operators/backup.md says how to mount a drive for backups");
     }
     require_program({"install", "--directory", "--mode=755", backup_drop_ins});
     std::string unit = "[Service]" + line_that_allows(path_to_allow(name, mount_point)) + "\n";

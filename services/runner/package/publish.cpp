@@ -102,7 +102,8 @@ void require_port_for_caddy(std::uint16_t port) {
     throw std::runtime_error(
         "port " + number + " is taken by " + (program.empty() ? "another program" : program) +
         ", and HTTPS needs the ports 80 and 443. Stop that program and run this command again, or "
-        "let it pass requests on to Gavel, as \"Reverse proxies\" in docs/deployment.md describes");
+        "let it pass requests on to Gavel, as \"Reverse proxies\" in docs/operators/deployment.md "
+        "describes");
 }
 
 // Returns the site block for the Caddyfile. Browsers stop reconnecting to an event stream after an

@@ -4,8 +4,8 @@
 #include <string>
 
 // `gavel publish`: puts the package's service on the Internet, behind Debian's Caddy, which gets
-// the certificate (docs/installing.md). Both functions throw std::runtime_error with a sentence
-// that says what to do.
+// the certificate (docs/organisers/installing.md). Both functions throw std::runtime_error with a
+// sentence that says what to do.
 
 namespace gavel {
 

@@ -1,5 +1,5 @@
 // Scheduled, sealed and Dutch auctions, from the seller's form to the end, in two browsers
-// (docs/auction-rules.md).
+// (docs/api/auction-rules.md).
 
 import assert from 'node:assert/strict';
 

@@ -1,5 +1,5 @@
 // The page stores receipts, offers receipts and proofs as files, and checks them in the browser
-// (docs/proofs.md).
+// (docs/api/proofs.md).
 
 import assert from 'node:assert/strict';
 import { createHash, webcrypto } from 'node:crypto';

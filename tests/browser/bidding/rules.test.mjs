@@ -1,5 +1,5 @@
 // The rules of auctions with rising bids, from the seller's form to the end
-// (docs/auction-rules.md).
+// (docs/api/auction-rules.md).
 
 import assert from 'node:assert/strict';
 

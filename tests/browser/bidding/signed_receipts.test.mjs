@@ -1,5 +1,5 @@
 // The page of a guest with an account fetches signed receipts, compares them with what it has sent,
-// and saves files that `gavel verify` accepts (docs/proofs.md).
+// and saves files that `gavel verify` accepts (docs/api/proofs.md).
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

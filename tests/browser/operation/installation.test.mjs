@@ -116,7 +116,7 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   const [laptop, phones] = [await owned(launchBrowser()), await owned(wifi.launchPhone(folder))];
   const PHONE = { width: 390, height: 800 };
 
-  // As "A laptop in the hall" and "A first bid" in docs/installing.md describe it.
+  // As "A laptop in the hall" and "A first bid" in docs/organisers/installing.md describe it.
   const organiser = new Organiser();
   const first = await eventually(
     () => readFile(join(gavel.dataDirectory, 'operator-link'), 'utf8'));

@@ -109,8 +109,9 @@ class SaleFields(SystemTest):
 
     def test_the_manual_has_the_present_format(self) -> None:
         [version] = re.findall(r"format (\d+)", run_gavel("--version").stdout)
-        self.assertTrue(f" | {version} | " in (ROOT / "docs/upgrading.md").read_text(),
-                        f"no table of docs/upgrading.md has a feature of format {version}")
+        manual = (ROOT / "docs/operators/upgrading.md").read_text()
+        self.assertTrue(f" | {version} | " in manual,
+                        f"no table of upgrading.md has a feature of format {version}")
 
 
 if __name__ == "__main__":

@@ -29,7 +29,8 @@ class RecoveryTest(RestoreTest, InvoicesTest):
 
     def follow_the_manual(self, stopped):
         """Returns the restored server."""
-        section = (ROOT / "docs/restore.md").read_text().partition("### One machine survives")[2]
+        page = (ROOT / "docs/operators/restore.md").read_text()
+        section = page.partition("### One machine survives")[2]
         *commands, start = BLOCK.search(section)["text"].splitlines()
         kept = {name: value for name, value in stopped.environment.items() if name != "JOIN"}
         for command in commands:

@@ -34,7 +34,7 @@ CHANGES = re.compile(r"^(bid|trace|crash|revive|freeze) ", re.MULTILINE)
 def tour_steps() -> list[tuple[str, str]]:
     """The commands of each `sh` block, and the output that the page quotes for them."""
     steps: list[tuple[str, str]] = []
-    for block in BLOCK.finditer((ROOT / "docs/tour.md").read_text()):
+    for block in BLOCK.finditer((ROOT / "docs/operators/tour.md").read_text()):
         if block["language"] == "text":
             steps[-1] = (steps[-1][0], block["text"])
         elif not block["reason"]:

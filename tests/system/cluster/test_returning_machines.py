@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Machines return after the cluster, their addresses, their disks or their clocks have changed.
-The steps are those of docs/cluster.md."""
+The steps are those of docs/operators/cluster.md."""
 
 from __future__ import annotations
 

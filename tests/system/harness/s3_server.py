@@ -44,7 +44,7 @@ QUOTA_EXCEEDED = (b"<Error><Code>QuotaExceeded</Code>"
                   b"<Message>The bucket's quota is exceeded</Message></Error>")
 SLOW_DOWN = (b"<Error><Code>SlowDown</Code>"
              b"<Message>Please reduce your request rate.</Message></Error>")
-NOT_INSTALLED = "SeaweedFS is not installed (docs/development.md)"
+NOT_INSTALLED = "SeaweedFS is not installed (docs/contributors/development.md)"
 
 
 def find_seaweedfs() -> str | None:

@@ -213,7 +213,8 @@ class Settings(CommandLineTest):
                 self.assert_refused(run_gavel(environment=environment), f"{file} line 2", name,
                                     "gavel --help")
         names = re.findall(r"^\| (`[A-Z_`, ]+`) \|",
-                           (Path(ROOT) / "docs/configuration.md").read_text(), re.MULTILINE)
+                           (Path(ROOT) / "docs/operators/configuration.md").read_text(),
+                           re.MULTILINE)
         documented = [name for row in names for name in re.findall(r"[A-Z_]+", row)]
         self.assertIn("ACCESS", documented)
         file.write_text("".join(f"{name}=\n" for name in documented) + "LOG_FORMAT=yaml\n")

@@ -67,7 +67,7 @@ class UnpackedPackage(CheckedTest):
                               capture_output=True, text=True, check=False).stdout
 
     def test_each_configuration_to_copy_is_where_the_manual_says(self) -> None:
-        manual = "".join(page.read_text() for page in (ROOT / "docs").glob("*.md"))
+        manual = "".join(page.read_text() for page in (ROOT / "docs").rglob("*.md"))
         named = set(re.findall(r"`/usr/share/gavel/([^`]+)`", manual))
         deploy = ROOT / "services/runner/deploy"
         sources = {path.name for path in deploy.iterdir() if path.is_file()}

@@ -228,7 +228,8 @@ class InstalledPackage(unittest.TestCase):
         self.run_in("test", "-f", f"{folder}/backup.json")
 
         self.call("owner", "POST", f"{LOCAL}/api/auctions", {"name": "Lamp", "starting_bid": 50})
-        manual = (ROOT / "docs/restore.md").read_text().partition("### Restoring the installed")[2]
+        page = (ROOT / "docs/operators/restore.md").read_text()
+        manual = page.partition("### Restoring the installed")[2]
         commands = re.search(r"```sh\n(.*?)```", manual, re.DOTALL)[1]
         file = re.search(r"\S+\.tar", commands)[0]
         self.shell(f"cd /root && curl -sf -b owner -o {file} {LOCAL}/api/setup/backup\n" +

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""TLS between machines that have their own addresses, as docs/cluster.md describes it."""
+"""TLS between machines that have their own addresses, as docs/operators/cluster.md describes it."""
 
 from __future__ import annotations
 

@@ -353,7 +353,7 @@ class Providers(InvoicesTest):
         node = shutil.which("node")
         if node is None:
             self.skipTest("the package nodejs is not installed")
-        page = (ROOT / "docs/invoices.md").read_text()
+        page = (ROOT / "docs/api/invoices.md").read_text()
         source = re.findall(r"# Connecting a payment provider\n.*?```js\n(.*?)```", page, re.S)[0]
         clerk = with_token(self.gavel, people(self.gavel, 1, "clerk")[0])
         port = free_port()

@@ -41,7 +41,8 @@ class Restore(NoticesTest, PostgresTest):
         self.assertEqual(gavel.one.log().count("Numbers after a restore"), 2)
 
     def test_the_statements_of_the_manual_begin_one_generation_that_waits(self):
-        steps = (ROOT / "docs/restore.md").read_text().split("## Restoring the database")[1]
+        page = (ROOT / "docs/operators/restore.md").read_text()
+        steps = page.split("## Restoring the database")[1]
         self.assertNotIn("_", self.sell("ann"))
         self.gavel.stop()
         for _ in range(2):

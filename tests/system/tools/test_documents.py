@@ -166,7 +166,7 @@ class Commands(CheckedTest):
     def test_every_command_works(self) -> None:
         pages = {path: text for path in documents() if (text := commands(path.read_text()))}
         self.assertIn(ROOT / "README.md", pages)
-        del pages[ROOT / "docs/tour.md"]  # test_cluster_script.py runs it on a cluster
+        del pages[ROOT / "docs/operators/tour.md"]  # test_cluster_script.py runs it on a cluster
         for document, text in pages.items():
             with self.subTest(str(document.relative_to(ROOT))):
                 status, output = run_commands(text)
@@ -186,7 +186,7 @@ class Commands(CheckedTest):
         self.assertEqual(status, 0, output)
 
     def test_a_volunteer_signs_in_again_to_the_same_account(self) -> None:
-        page = (ROOT / "docs/running-a-sale.md").read_text()
+        page = (ROOT / "docs/organisers/running-a-sale.md").read_text()
         [rescue] = [block["text"] for block in BLOCK.finditer(page) if "link" in block["text"]]
         status, output = run_commands(commands(page) + f"""
 sign_in() {{ curl -c cookies localhost:8000/api/sign_in -d '{{"link": "'$1'", "name": "Olga"}}'; }}
@@ -222,8 +222,13 @@ class Links(unittest.TestCase):
             self.assertEqual(broken_links(page), ["a.md#d", "b.md"])
 
     def test_the_index_lists_every_page(self) -> None:
-        pages = {path.name for path in (ROOT / "docs").glob("*.md")}
-        self.assertEqual(pages - set(links((ROOT / "docs/README.md").read_text())), {"README.md"})
+        docs = ROOT / "docs"
+        pages = {str(path.relative_to(docs)) for path in docs.rglob("*.md")}
+        self.assertEqual(pages - set(links((docs / "README.md").read_text())), {"README.md"})
+
+    def test_no_two_pages_have_one_name_since_they_are_served_from_one_folder(self) -> None:
+        names = [path.name for path in (ROOT / "docs").rglob("*.md")]
+        self.assertCountEqual(names, set(names))
 
     def test_the_code_in_the_readme_is_that_of_the_bidding_service(self) -> None:
         [code] = [block["text"] for block in BLOCK.finditer((ROOT / "README.md").read_text())
@@ -236,7 +241,7 @@ class Links(unittest.TestCase):
 class Help(unittest.TestCase):
     def setUp(self) -> None:
         self.help = run_gavel("--help").stdout
-        self.page = (ROOT / "docs/configuration.md").read_text()
+        self.page = (ROOT / "docs/operators/configuration.md").read_text()
         self.first_column = " ".join(re.findall(r"^\| (.*?) \|", self.page, re.MULTILINE))
 
     def test_the_manual_has_the_settings_of_the_help(self) -> None:

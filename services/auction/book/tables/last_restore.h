@@ -6,8 +6,9 @@
 
 namespace gavel::auction {
 
-// The last restore from a backup, and what an operator has confirmed since (docs/restore.md). All
-// members are at their defaults until a restore of format 29 or later. Part of the book.
+// The last restore from a backup, and what an operator has confirmed since
+// (docs/operators/restore.md). All members are at their defaults until a restore of format 29 or
+// later. Part of the book.
 struct LastRestore {
     std::uint64_t index = 0;      // of its BeginGeneration
     std::int64_t backup_us = 0;   // Unix time from which changes may be missing
