@@ -50,6 +50,8 @@ struct Response {
     // The stream is a long body, sent in chunks: its reader can distinguish a complete one from one
     // that was broken off. Else it is an event stream, which lasts as long as its connection.
     bool has_end = false;
+    // A refusal that is right only if the node has the newest state (AnsweredBy::leader).
+    bool may_be_outdated = false;
     // In place of the body, if the request takes_value(): the content as the type that the route
     // names.
     std::any value;

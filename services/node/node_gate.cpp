@@ -20,6 +20,7 @@ constexpr const char* no_leader_message = "no leader is known at the moment, try
 // True for a refusal that stale state can cause: a newer book may contain the missing credential,
 // permission or record, or the account that a field refers to.
 bool may_be_outdated(const Response& refusal) {
+    if (refusal.may_be_outdated) return true;
     if (refusal.status == 400) return refusal.headers.find(param_header).has_value();
     return refusal.status == 401 || refusal.status == 403 || refusal.status == 404;
 }

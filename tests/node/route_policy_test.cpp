@@ -227,6 +227,49 @@ class GatewayAt : private ServiceClient {
     gateway::GatewayService gateway_;
 };
 
+TEST_CASE("a deposed leader does not refuse a bid that its successor accepts") {
+    Cluster cluster;
+    cluster.let_it_lead();
+    GatewayAt gateway(cluster, tested);
+    const auto made = [&](const char* path, const json& body, const char* member) -> std::string {
+        return parse_json(gateway.done(path, body)->body()).at(json::json_pointer(member));
+    };
+    const std::string link = made("/api/accounts", {{"limit", 50}}, "/accounts/0/link");
+    const std::string cookie =
+        gateway.done("/api/sign_in", {{"link", link}}, {})->header("Set-Cookie");
+    const Headers session{{"Cookie", cookie.substr(0, cookie.find(';'))}};
+    std::string lot;
+    const auto bid = [&](GatewayAt& at) {
+        const Recorded answer = at.ask("POST", "/api" + lot + "/bid", R"({"amount":60})", session);
+        cluster.run_until([&] { return answer->arrived; });
+        return answer->status();
+    };
+    raft::NodeId successor = 0;
+    SUBCASE("the successor has raised the limit") {
+        lot = cluster.make(tested);
+        REQUIRE(bid(gateway) == 409);
+        successor = cluster.cut_it_off();
+    }
+    SUBCASE("the clerk has changed the ask at the successor") {
+        const std::string sale =
+            made("/api/sales", {{"name", "Gala"}, {"currency", "EUR"}}, "/sale/id");
+        const json fields{
+            {"name", "Lamp"}, {"starting_bid", 40}, {"sale_id", sale}, {"live", true}};
+        lot = "/auctions/" + made("/api/auctions", fields, "/auction/id");
+        gateway.done("/api/sales/" + sale + "/open", json::object());
+        gateway.done("/api" + lot + "/live", {{"act", "open"}});
+        REQUIRE(cluster.send(tested, "PATCH", "/accounts/1", R"({"limit":99})")->status() == 200);
+        REQUIRE(bid(gateway) == 409);
+        successor = cluster.cut_it_off();
+        const char* const ask = R"({"act":"ask","amount":60,"sequence":1})";
+        REQUIRE(cluster.send(successor, "POST", lot + "/live", ask)->status() == 200);
+    }
+    REQUIRE(cluster.send(successor, "PATCH", "/accounts/1", R"({"limit":100})")->status() == 200);
+    CHECK(bid(gateway) == 503);
+    GatewayAt other(cluster, successor);
+    CHECK(bid(other) == 200);
+}
+
 TEST_CASE("no public route accepts a revoked credential at a node that has not heard of it") {
     Cluster cluster;
     SUBCASE("a follower") {}

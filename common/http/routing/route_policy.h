@@ -41,8 +41,8 @@ enum class AnsweredBy : std::uint8_t {
     // entries.
     node_with_leader,
     // The leader; other nodes forward the request. A leader that was cut off can still answer from
-    // its old state, unless the query has `level=linearizable`. It sends 401, 403, 404 and the
-    // refusal of a field only after a majority has confirmed it.
+    // its old state, unless the query has `level=linearizable`. It sends 401, 403, 404, the refusal
+    // of a field, and a response with `may_be_outdated` only after a majority has confirmed it.
     leader,
     // The leader, and only after a majority has confirmed it.
     confirmed_leader,

@@ -105,6 +105,15 @@ bool grants_access(const Action& action) {
            action.is<ConsentToCharges>();
 }
 
+// For a refusal without a log entry, which a deposed leader would decide from an outdated book.
+Render for_current_leader(Render render) {
+    return [render = std::move(render)](const Outcome& outcome) {
+        Response refusal = render(outcome);
+        refusal.may_be_outdated = true;
+        return refusal;
+    };
+}
+
 }  // namespace
 
 Render render_accepted(Render accepted) {
@@ -351,7 +360,11 @@ bool Submitter::answer_if_final(const Command& command, const Sender& sender) {
     if (!known) return false;
     const bool is_repeat = book.first_outcome(command).has_value();
     if (BidMetrics::counts(command) && !is_repeat) bids_.note(&*known);
-    answer(sender.render, sender.salts, *known, is_repeat && command.idempotency, sender.reply);
+    // An account's limit and the seats of a sale can change, but a price or an end cannot.
+    const bool is_lasting = is_repeat || !command.caller || known->code == OutcomeCode::too_low ||
+                            known->code == OutcomeCode::not_open;
+    answer(is_lasting ? sender.render : for_current_leader(sender.render), sender.salts, *known,
+           is_repeat && command.idempotency, sender.reply);
     return true;
 }
 
@@ -371,7 +384,7 @@ bool Submitter::answer_if_missed(const Command& command, Sender& sender) {
         house_.is_caught_up_owner() ? present_refusal(book, *auction, command) : std::nullopt;
     if (!refusal) return false;
     bids_.note(&*refusal);
-    answer(sender.render, sender.salts, *refusal, false, sender.reply);
+    answer(for_current_leader(sender.render), sender.salts, *refusal, false, sender.reply);
     return true;
 }
 

@@ -38,15 +38,12 @@ class ItemsHandler : public JSONRequestHandler {
         route("PATCH", one, internal(AnsweredBy::leader), &ItemsHandler::set_item<200>);
         route("DELETE", one, internal(AnsweredBy::leader), &ItemsHandler::remove_item);
         route("GET", one + "/orders", internal(AnsweredBy::any_node), &ItemsHandler::list_orders);
-        // The order of a guest without a limit is refused before the log (admission.h). A deposed
-        // leader would refuse her a seat that has become free since.
-        route("POST", one + "/orders", internal(AnsweredBy::confirmed_leader),
-              &ItemsHandler::place_order);
+        route("POST", one + "/orders", internal(AnsweredBy::leader), &ItemsHandler::place_order);
         route("DELETE", one + "/orders/<order_id>", internal(AnsweredBy::leader),
               &ItemsHandler::void_order<false>);
         route("POST", one + "/orders/<order_id>/release", internal(AnsweredBy::leader),
               &ItemsHandler::void_order<true>);
-        route("POST", "/sales/<sale_id>/purchases", internal(AnsweredBy::confirmed_leader),
+        route("POST", "/sales/<sale_id>/purchases", internal(AnsweredBy::leader),
               &ItemsHandler::place_purchase);
         route("POST", "/sales/<sale_id>/tickets/release", internal(AnsweredBy::leader),
               &ItemsHandler::release_tickets);
