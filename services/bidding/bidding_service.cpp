@@ -7,6 +7,7 @@
 #include "common/base/money.h"
 #include "common/http/client/forwarding.h"
 #include "common/http/json_request.h"
+#include "common/logging/logging.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 
@@ -61,6 +62,11 @@ std::optional<Money> read_amount_of_bid(const JSONRequest& request) {
 }
 
 }  // namespace
+
+bool only_passes_on(AccessMode access) {
+    return access == AccessMode::accounts &&
+           !service_logger("bidding_service")->should_log(LogLevel::debug);
+}
 
 void PriceBoard::apply(FeedPage page, std::function<void(bool)> done) {
     for (const auto& event : page.events) {

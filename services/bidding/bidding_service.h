@@ -46,6 +46,10 @@ class PriceBoard : public FeedView {
     std::map<std::uint64_t, KnownAuction> auctions_;  // ids rise, so the first one is the oldest
 };
 
+// True if a bidding service with the settings of this process neither refuses nor logs any bid. A
+// gateway then sends its bids to the auction service directly.
+bool only_passes_on(AccessMode access);
+
 // The bidding service. It refuses bids that can never succeed, so that they do not load the log,
 // and passes all others on to the auction service, which decides. Loop thread only; borrows the
 // scheduler and the client.
@@ -59,12 +63,6 @@ class BiddingService : public JSONRequestHandler {
     // Begins to follow the auction service's feed.
     void start() { follower_.start(); }
     void append_to(MetricsPage& page) const;
-    // The client to which this service passes bids on, if it neither refuses nor logs any of them;
-    // else null. A gateway in the same process sends its bids there directly.
-    ServiceClient* bypass() const {
-        const bool logs_bids = request_logger().should_log(LogLevel::debug);
-        return access_ == AccessMode::accounts && !logs_bids ? &auctions_ : nullptr;
-    }
 
   private:
     Response validate_bid(const JSONRequest& request);

@@ -206,13 +206,24 @@ ServiceClient& Process::auctions_client() {
     return cluster_client("auction service", settings_.auction_urls);
 }
 
+// Other writes do not share the batches to a cluster, since some wait for seconds, as for Stripe.
+ServiceClient& Process::bids_client() {
+    if (auction_node_ || !auctions_are_a_cluster()) return auctions_client();
+    return cluster_client("auction service", settings_.auction_urls, ClusterView::Kind::with_leader,
+                          Batches::yes);
+}
+
 ServiceClient& Process::cluster_client(const std::string& service,
-                                       const std::vector<ServiceURL>& urls,
-                                       ClusterView::Kind kind) {
+                                       const std::vector<ServiceURL>& urls, ClusterView::Kind kind,
+                                       Batches batches) {
     std::vector<ClusterServiceClient::Node> nodes;
     std::string addresses;
     for (const auto& url : urls) {
-        nodes.push_back({"http://" + url.authority(), connect(url)});
+        auto client = connect(url);
+        if (batches == Batches::yes) {
+            client = std::make_unique<BatchingServiceClient>(loop_, std::move(client));
+        }
+        nodes.push_back({"http://" + url.authority(), std::move(client)});
         addresses += url.authority() + ',';
     }
     std::shared_ptr<ClusterView>& view = cluster_views_[addresses];
@@ -230,7 +241,7 @@ ServiceClient& Process::cluster_client(const std::string& service,
 ServiceClient& Process::bidding_client() {
     ServiceClient& bidding = batching_client_for(bidding_.get(), settings_.bidding_url);
     if (bidding_ != nullptr) return bidding;
-    ServiceClient& auctions = auctions_client();
+    ServiceClient& auctions = bids_client();
     clients_.push_back(std::make_unique<gateway::BiddingDetour>(loop_, bidding, auctions));
     return *clients_.back();
 }
@@ -265,7 +276,11 @@ std::vector<std::string> Process::plain_peers() const {
 // Other services send their requests in batches.
 void Process::listen_to_services(const JSONRequestHandler& handler, std::uint16_t port,
                                  Report report) {
-    batch_handlers_.push_back(std::make_unique<BatchHandler>(loop_, handler));
+    batch_handlers_.push_back(std::make_unique<BatchHandler>(
+        loop_, handler,
+        [this, number = middlewares_.size()](const auto& route, const LoggedRequest& request) {
+            middlewares_[number]->finish_batched(route, request, loop_.now_us());
+        }));
     std::function<void(const JSONRequest&)> observe;
     if (&handler == auction_node_.get()) {
         observe = [this](const JSONRequest& request) { auction_node_->note_call(request); };

@@ -80,9 +80,13 @@ class Process {
     bool is_unset(const char* setting) const;
     // Null without coordinators.
     ServiceClient* coordinator_client();
+    // A client of the auction service that sends bids in batches, also to the nodes of a cluster.
+    ServiceClient& bids_client();
     // For a service with several nodes.
+    enum class Batches : std::uint8_t { no, yes };
     ServiceClient& cluster_client(const std::string& service, const std::vector<ServiceURL>& urls,
-                                  ClusterView::Kind kind = ClusterView::Kind::with_leader);
+                                  ClusterView::Kind kind = ClusterView::Kind::with_leader,
+                                  Batches batches = Batches::no);
     ServiceClient& bidding_client();
     // Null when the auction service does not run in this process.
     const JSONRequestHandler* auction_handler() const;

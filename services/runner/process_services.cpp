@@ -205,7 +205,7 @@ void Process::make_notifier_service() {
 }
 
 void Process::make_bidding_service() {
-    auto& auctions = auctions_client();
+    auto& auctions = bids_client();
     bidding_ = std::make_unique<bidding::BiddingService>(loop_, auctions, settings_.access);
     listen_to_services(with_two_phase_routes(*bidding_), settings_.bidding_port,
                        report_of(*bidding_));
@@ -223,7 +223,8 @@ void Process::make_gateway() {
             listed_clients(), coordinator, &client_for(accounts_.get(), settings_.accounts_url),
             settings_.access, settings_.public_url, settings_.secrets_dir, settings_.start_lines(),
             settings_.public_peers(), make_setup_service(), encryption, watched_parts(),
-            settings_.secrets.cluster, bidding_ != nullptr ? bidding_->bypass() : nullptr},
+            settings_.secrets.cluster,
+            bidding::only_passes_on(settings_.access) ? &bids_client() : nullptr},
         auction_nodes(),
         [this] { return auction_node_ ? !auction_node_->is_alone() : auctions_are_a_cluster(); },
         settings_.max_subscribers);

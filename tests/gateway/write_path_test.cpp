@@ -99,11 +99,11 @@ TEST_CASE("a bid skips a bidding service that would only pass it on, unless it i
 std::string bid_transcript(bool skips_bidding, const Headers& headers, int status) {
     Writing w;
     bidding::BiddingService service(w.scheduler, w.auctions, AccessMode::accounts);
-    REQUIRE(service.bypass() == &w.auctions);
+    REQUIRE(bidding::only_passes_on(AccessMode::accounts));
     InProcessServiceClient client(w.scheduler, service);
     WritePath writes(w.auctions, client, w.view,
                      {.has_replicas = [] { return true; },
-                      .behind_bidding = skips_bidding ? service.bypass() : nullptr});
+                      .behind_bidding = skips_bidding ? &w.auctions : nullptr});
     auto request = request_with(headers);
     request.set_caller({.credential = Digest()});
     writes.bid(request, 7, {"", {600'000}}, w.record());
@@ -137,8 +137,7 @@ TEST_CASE("a bid has the same request and response whether or not it skips the b
 }
 
 TEST_CASE("without accounts, no bid skips the bidding service") {
-    Writing w;
-    CHECK(bidding::BiddingService(w.scheduler, w.auctions).bypass() == nullptr);
+    CHECK_FALSE(bidding::only_passes_on(AccessMode::open));
 }
 
 TEST_CASE("with a coordinator, create and close go there, and can be repeated") {

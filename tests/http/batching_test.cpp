@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/base/bytes.h"
+#include "common/http/routing/route_metrics.h"
 #include "common/limits.h"
 #include "tests/support/fake_service_client.h"
 #include "tests/support/manual_scheduler.h"
@@ -54,7 +55,12 @@ class Service : public JSONRequestHandler {
 struct Fixture {
     testing::ManualScheduler scheduler;
     Service service;
-    BatchHandler handler{scheduler, service};
+    Texts observed;
+    BatchHandler handler{scheduler, service, [this](const auto& route, const LoggedRequest& one) {
+                             observed.push_back(std::string(one.path) + " at " +
+                                                (route ? route->pattern() : "no route") + ' ' +
+                                                std::to_string(one.status));
+                         }};
     std::unique_ptr<testing::FakeServiceClient> owned_network =
         std::make_unique<testing::FakeServiceClient>();
     testing::FakeServiceClient& network = *owned_network;
@@ -112,6 +118,16 @@ std::string response_message(std::uint32_t place, const std::string& body) {
     ByteWriter message;
     message.text(response.bytes());
     return message.take();
+}
+
+TEST_CASE("the observer learns the route and status of each request in a batch, when it ends") {
+    Fixture f;
+    for (const char* target : {"/later", "/echo?secret=1", "/nope"}) f.post(target);
+    f.turn();
+    f.ask_service();
+    CHECK(f.observed == Texts{"/echo at /echo 201", "/nope at no route 404"});
+    f.service.waiting.front()(JSONResponse::unavailable("no leader"));
+    CHECK(f.observed.back() == "/later at /later 503");
 }
 
 TEST_CASE("requests of one turn are sent as one, and each gets its own response") {

@@ -113,15 +113,28 @@ bool is_traced_by_service(const JSONRequest& request) {
 // Collects the responses of one batch. Owned by the responders of its requests.
 class BatchHandler::BatchResponse : public std::enable_shared_from_this<BatchResponse> {
   public:
-    BatchResponse(const BatchHandler& handler, std::size_t count, Responder respond)
+    BatchResponse(const BatchHandler& handler, const JSONRequest& batch, std::size_t count,
+                  Responder respond)
         : scheduler_(handler.scheduler_),
+          observer_(handler.observer_),
+          began_us_(scheduler_.now_us()),
+          client_(batch.client()),
           long_responses_(handler.long_responses_),
           missing_(count),
           respond_(std::move(respond)) {
         ready_.reserve(count * usual_message_bytes);
+        requests_.reserve(count);
+    }
+
+    // Call it for each request, in the order of their places, and at most `count` times.
+    void begin(JSONRequest& request) {
+        Begun& begun = requests_.emplace_back(
+            Begun{request.request_id(), request.method(), std::string(request.path())});
+        request.note_route_in(JSONRequest::RouteNote(shared_from_this(), &begun.route));
     }
 
     void add(std::size_t place, Response response) {
+        report(requests_[place], response.status);
         if (response.stream || response.body.size() > limits::response_piece_bytes) {
             response = keep(std::move(response));
         }
@@ -162,6 +175,24 @@ class BatchHandler::BatchResponse : public std::enable_shared_from_this<BatchRes
     }
 
   private:
+    struct Begun {
+        std::string id;
+        std::string method;
+        std::string path;
+        std::shared_ptr<RouteMetrics> route = {};
+    };
+
+    void report(const Begun& request, int status) const {
+        const auto observer = observer_.lock();
+        if (observer == nullptr || !*observer) return;
+        (*observer)(request.route, {.request_id = request.id,
+                                    .method = request.method,
+                                    .path = request.path,
+                                    .client = client_,
+                                    .status = status,
+                                    .duration_us = scheduler_.now_us() - began_us_});
+    }
+
     void write() {
         if (!ready_.bytes().empty()) {
             sink_->write(std::make_shared<const std::string>(ready_.take()));
@@ -184,6 +215,10 @@ class BatchHandler::BatchResponse : public std::enable_shared_from_this<BatchRes
     }
 
     Scheduler& scheduler_;
+    std::weak_ptr<const Observer> observer_;
+    std::int64_t began_us_;
+    std::string client_;
+    std::vector<Begun> requests_;
     std::shared_ptr<LongResponses> long_responses_;
     std::size_t missing_;
     Responder respond_;
@@ -214,7 +249,7 @@ void BatchHandler::handle_batch(const JSONRequest& request, const Responder& res
         return;
     }
     const auto repeated = request.header(repeat_header);
-    const auto batch = std::make_shared<BatchResponse>(*this, requests.size(), respond);
+    const auto batch = std::make_shared<BatchResponse>(*this, request, requests.size(), respond);
     scheduler_.call_after_ms(limits::batch_patience_ms, [weak = std::weak_ptr(batch)] {
         if (const auto late = weak.lock()) late->send();
     });
@@ -224,6 +259,7 @@ void BatchHandler::handle_batch(const JSONRequest& request, const Responder& res
         Responder answer(
             [batch, place](Response response) { batch->add(place, std::move(response)); });
         JSONRequest copy = copy_of(one, request.is_from_service());
+        batch->begin(copy);
         const bool is_traced = is_traced_by_service(copy);
         handle_and_log(scheduler_, inner_, is_traced, std::move(copy), std::move(answer));
     }

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -10,6 +11,7 @@
 
 #include "common/http/client/service_client.h"
 #include "common/http/json_request_handler.h"
+#include "common/logging/logging.h"
 #include "common/runtime/deadlines.h"
 #include "common/runtime/lifetime.h"
 #include "common/runtime/scheduler.h"
@@ -41,8 +43,16 @@ inline constexpr const char* batch_type = "application/x-gavel-batch";
 // Loop thread only. Borrows scheduler and handler.
 class BatchHandler : public JSONRequestHandler {
   public:
-    BatchHandler(Scheduler& scheduler, const JSONRequestHandler& inner)
-        : JSONRequestHandler(inner.service()), scheduler_(scheduler), inner_(inner) {}
+    // Is told of the response to each request of a batch, since the middleware of the port sees
+    // only the batch. The route is null if none has matched.
+    using Observer =
+        std::function<void(const std::shared_ptr<RouteMetrics>& route, const LoggedRequest&)>;
+
+    BatchHandler(Scheduler& scheduler, const JSONRequestHandler& inner, Observer observer = {})
+        : JSONRequestHandler(inner.service()),
+          scheduler_(scheduler),
+          inner_(inner),
+          observer_(std::make_shared<const Observer>(std::move(observer))) {}
 
     void handle(JSONRequest&& request, Responder respond) const override;
 
@@ -55,6 +65,7 @@ class BatchHandler : public JSONRequestHandler {
 
     Scheduler& scheduler_;
     const JSONRequestHandler& inner_;
+    std::shared_ptr<const Observer> observer_;  // a response may outlive this handler
     std::shared_ptr<LongResponses> long_responses_ = std::make_shared<LongResponses>();
 };
 

@@ -184,13 +184,27 @@ void Middleware::note_proxy(const JSONRequest& request) {
 
 // Failures have a higher level than other requests, except health checks and early polls: they fail
 // during each start. In an outage all requests fail, so the lines of that level are limited.
-void Middleware::log(const Exchange& exchange, const std::string& request_id, int status,
-                     std::int64_t now_us) {
+bool Middleware::takes_failure_line(int status, std::string_view path, bool is_from_service,
+                                    std::int64_t now_us) {
     constexpr RateLimit limit{limits::logged_failures_per_second, limits::logged_failures_at_once};
     const bool is_early =
-        status == 503 && exchange.is_from_service && parts_.is_starting && parts_.is_starting();
-    const bool has_failed = status >= 500 && !is_early && !is_health_check(exchange.path) &&
-                            failure_lines_.take(limit, now_us).allowed;
+        status == 503 && is_from_service && parts_.is_starting && parts_.is_starting();
+    return status >= 500 && !is_early && !is_health_check(path) &&
+           failure_lines_.take(limit, now_us).allowed;
+}
+
+void Middleware::finish_batched(const std::shared_ptr<RouteMetrics>& route,
+                                const LoggedRequest& request, std::int64_t now_us) {
+    metrics_.note(route, request.status, request.duration_us);
+    if (takes_failure_line(request.status, request.path, true, now_us)) {
+        log_request(*logger_, LogLevel::warn, request);
+    }
+}
+
+void Middleware::log(const Exchange& exchange, const std::string& request_id, int status,
+                     std::int64_t now_us) {
+    const bool has_failed =
+        takes_failure_line(status, exchange.path, exchange.is_from_service, now_us);
     const auto level = has_failed ? LogLevel::warn : LogLevel::debug;
     if (!logger_->should_log(level)) return;
     const LoggedRequest request{.request_id = request_id,

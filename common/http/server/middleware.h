@@ -98,6 +98,10 @@ class Middleware {
     void finish(const Exchange& exchange, const std::string& request_id, Response& response,
                 std::int64_t now_us);
 
+    // Counts a request that has arrived within a batch, and logs it if it has failed.
+    void finish_batched(const std::shared_ptr<RouteMetrics>& route, const LoggedRequest& request,
+                        std::int64_t now_us);
+
     // Other processes of the installation call this port.
     bool serves_processes() const {
         return parts_.serves_frontends || parts_.guard.is_for_services();
@@ -111,6 +115,8 @@ class Middleware {
     std::optional<Response> check(JSONRequest& request, Exchange& exchange);
     void add_tls_headers(const Exchange& exchange, Headers& headers) const;
     void note_proxy(const JSONRequest& request);
+    bool takes_failure_line(int status, std::string_view path, bool is_from_service,
+                            std::int64_t now_us);
     void log(const Exchange& exchange, const std::string& request_id, int status,
              std::int64_t now_us);
     // The response for a browser that gets no event stream now.

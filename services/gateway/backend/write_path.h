@@ -50,8 +50,8 @@ class WritePath {
         // Whether the auction service is a cluster now.
         std::function<bool()> has_replicas = [] { return false; };
         ServiceClient* coordinator = nullptr;  // null: there is none
-        // A client of the auction service, if the bidding service runs in this process and would
-        // only pass each bid on; else null. Bids without a trace then go to this client directly.
+        // A client of the auction service, if the bidding service would only pass each bid on; else
+        // null. Bids without a trace then go to this client directly.
         ServiceClient* behind_bidding = nullptr;
     };
 

@@ -6,8 +6,10 @@ from __future__ import annotations
 import gzip
 import re
 import time
+from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 
+from harness.accounts import people
 from harness.gavel_process import OPERATOR, SERVICES, free_port
 from harness.http_client import HOST, call
 from harness.program import main
@@ -236,6 +238,26 @@ class Conventions(RaftTest):
         self.assert_answer(gavel.call("POST", f"/api/auctions/{auction}/close", {}), 200)
         wait_for(lambda: metrics(gavel.ports["notifier_service"])["gavel_webhook_notices_pending"],
                  10, "a notice is pending")
+
+    def test_the_leader_counts_each_bid_of_a_batch_under_its_route(self):
+        cluster = self.cluster(3)
+        leader = cluster.wait_leader()
+        gavel = self.platform(separate=True, auctions=cluster.urls,
+                              environment={"ACCESS": "accounts", "RATE_LIMIT_PER_SECOND": "10000"})
+        [guest] = people(gavel, 1)
+        lamp = gavel.call("POST", "/api/auctions", LAMP, OPERATOR).json["auction"]["id"]
+
+        def bid(number: int) -> int:
+            return gavel.call("POST", f"/api/auctions/{lamp}/bid", {"amount": 60 + number},
+                              guest.headers).status
+
+        self.assertEqual(bid(0), 200)  # now the gateway knows the leader
+        with ThreadPoolExecutor(64) as clients:
+            statuses = list(clients.map(bid, range(1, 400)))
+        found = metrics(leader.port, leader.host)
+        route = 'service="auction_service",method="POST",route="/auctions/<auction_id>/bid"'
+        for status, count in Counter([200, *statuses]).items():
+            self.assertEqual(found[f'gavel_http_requests_total{{{route},status="{status}"}}'], count)
 
     def test_nodes_of_a_cluster_have_metrics_and_check_conditions(self):
         cluster = self.cluster(3)
