@@ -12,8 +12,15 @@
 #include "common/limits.h"
 
 namespace gavel {
+
+struct ParsedBody {
+    nlohmann::json value;
+    std::string text;  // "" unless it has at least long_body_bytes
+};
+
 namespace {
 
+constexpr std::size_t long_body_bytes = 16 * 1024;
 constexpr std::size_t request_id_digits = 15;  // fits a std::string without an allocation
 // An odd step visits every 64-bit number once, so ids do not repeat.
 constexpr std::uint64_t request_id_step = 0x9e3779b97f4a7c15ULL;
@@ -171,16 +178,30 @@ std::optional<std::uint64_t> JSONRequest::query_number(std::string_view name,
     return value;
 }
 
-const nlohmann::json& JSONRequest::object() const {
-    if (!object_) {
+const nlohmann::json& JSONRequest::value() const {
+    if (!parsed_) {
         const Extent most =
             is_from_service_ ? Extent() : Extent{limits::max_json_values, limits::max_json_members};
-        object_ = std::make_shared<const nlohmann::json>(parse_body(body_, most));
+        parsed_ = std::make_shared<const ParsedBody>(
+            ParsedBody{parse_body(body_, most), body_.size() < long_body_bytes ? "" : body_});
     }
     // A refused body is kept too, or each handler that the request passes would parse it again.
-    if (object_->is_discarded()) throw bad_request("request body is not valid JSON");
-    if (!object_->is_object()) throw bad_request("request body must be a JSON object");
-    return *object_;
+    return parsed_->value;
+}
+
+const nlohmann::json& JSONRequest::object() const {
+    const nlohmann::json& body = value();
+    if (body.is_discarded()) throw bad_request("request body is not valid JSON");
+    if (!body.is_object()) throw bad_request("request body must be a JSON object");
+    return body;
+}
+
+std::shared_ptr<const ParsedBody> JSONRequest::long_body() const {
+    return parsed_ && !parsed_->text.empty() ? parsed_ : nullptr;
+}
+
+void JSONRequest::reuse(std::shared_ptr<const ParsedBody> parsed) {
+    if (parsed && parsed->text == body_) parsed_ = std::move(parsed);
 }
 
 void limit_json_values(const JSONRequest& request) {

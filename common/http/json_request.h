@@ -28,6 +28,7 @@ bool is_request_id(std::string_view id);
 // The id, or a new one if it is not valid.
 std::string valid_request_id(std::string_view id);
 
+struct ParsedBody;
 class RouteMetrics;
 class Trace;
 
@@ -75,6 +76,13 @@ class JSONRequest {
     // The body as a JSON object, parsed at the first call; an empty body is `{}`. Throws HTTPError
     // 400 for other JSON values, invalid JSON and invalid UTF-8.
     const nlohmann::json& object() const;
+    // The same for a route that accepts any body: the value is discarded if the body is not JSON.
+    const nlohmann::json& value() const;
+    // Services in one process share the parsed form of a long body, since each would delay the
+    // bids for as long. Null if the body is short, or not parsed yet.
+    std::shared_ptr<const ParsedBody> long_body() const;
+    // Does nothing unless `parsed` comes from the same text as this request's body.
+    void reuse(std::shared_ptr<const ParsedBody> parsed);
 
     // Null unless a handler of this service has set it.
     const RequestContext* context() const { return context_.get(); }
@@ -142,7 +150,7 @@ class JSONRequest {
     // Names and values. Most routes have at most one parameter, which then needs no allocation.
     std::optional<std::pair<std::string, std::string>> first_parameter_;
     std::vector<std::pair<std::string, std::string>> further_parameters_;
-    mutable std::shared_ptr<const nlohmann::json> object_;
+    mutable std::shared_ptr<const ParsedBody> parsed_;
     std::shared_ptr<const RequestContext> context_;
     std::shared_ptr<Trace> trace_;
     std::shared_ptr<Headers> response_headers_;

@@ -200,7 +200,8 @@ bool AccountsService::borrows(const char* way) const {
 
 bool AccountsService::needs_first_machine(const JSONRequest& request, std::string_view need) const {
     if (need == Need::mail_server) return !mailer_.has_server() && borrows("email");
-    const json proof = need == Need::issuer_of_proof ? try_parse_json(request.body()) : json();
+    const json none;
+    const json& proof = need == Need::issuer_of_proof ? request.value() : none;
     if (need == Need::provider || proof.contains("code")) {
         return !sign_in_.has_provider() && borrows("provider");
     }

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
+#include "common/http/client/forwarding.h"
 #include "common/limits.h"
 #include "tests/support/manual_scheduler.h"
 
@@ -18,6 +19,7 @@ class Service : public JSONRequestHandler {
   public:
     Service() : JSONRequestHandler("service") {
         route("POST", "/echo", internal(AnsweredBy::receiver), &Service::echo);
+        route("POST", "/keep", internal(AnsweredBy::receiver), &Service::keep);
         route("GET", "/later", internal(AnsweredBy::receiver), &Service::answer_later);
         route("GET", "/drop", internal(AnsweredBy::receiver), &Service::drop);
         route("GET", "/large/<bytes>", internal(AnsweredBy::receiver), &Service::answer_large);
@@ -32,6 +34,7 @@ class Service : public JSONRequestHandler {
     }
     void answer_later(const JSONRequest&, const Responder& respond) { waiting.push_back(respond); }
     void drop(const JSONRequest&, const Responder&) {}
+    void keep(const JSONRequest& request, const Responder&) { kept = request; }
     Response answer_large(const JSONRequest& request) {
         const std::string bytes(request.path_parameter("bytes"));
         return JSONResponse::rendered(200, std::string(std::stoull(bytes), 'x'));
@@ -47,6 +50,7 @@ class Service : public JSONRequestHandler {
         return response;
     }
 
+    JSONRequest kept;
     std::vector<Responder> waiting;
     std::shared_ptr<StreamSink> sink;
 };
@@ -81,6 +85,22 @@ struct Fixture {
 };
 
 using Results = std::vector<std::string>;
+
+TEST_CASE("a service in the same process parses a long body again only if it has changed") {
+    ManualScheduler scheduler;
+    Service service;
+    InProcessServiceClient client(scheduler, service);
+    const std::string text(100'000, 'x');
+    const JSONRequest request("POST", "/", R"({"a":")" + text + R"("})");
+    const nlohmann::json& parsed = request.object();
+
+    client.send(forwarded(request, "/keep", request.body()), [](const ServiceResult&) {});
+    CHECK(&service.kept.object() == &parsed);
+
+    client.send(forwarded(request, "/keep", R"({"b":")" + text + R"("})"),
+                [](const ServiceResult&) {});
+    CHECK(service.kept.object() == nlohmann::json{{"b", text}});
+}
 
 TEST_CASE("the handler receives the request unchanged") {
     Fixture f;

@@ -50,7 +50,8 @@ ServiceRequest following(const JSONRequest& request, std::string method, std::st
             .client = request.client(),
             .caller = request.caller(),
             .idempotent = is_idempotent,
-            .trace = request.trace()};
+            .trace = request.trace(),
+            .long_body = request.long_body()};
 }
 
 ServiceRequest by_house(std::string method, std::string target, std::string body) {

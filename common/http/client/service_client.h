@@ -37,7 +37,8 @@ struct ServiceRequest {
     // The caller accepts a Response::value in place of the body. Only a handler within this process
     // can respond with one.
     bool takes_value = false;
-    std::shared_ptr<Trace> trace = {};  // of the request from which this one follows
+    std::shared_ptr<Trace> trace = {};                 // of the request from which this one follows
+    std::shared_ptr<const ParsedBody> long_body = {};  // likewise; see JSONRequest::long_body()
 };
 
 // Set to "1" on a request that is sent a second time: the first one may have taken effect.

@@ -310,8 +310,9 @@ Task<Response> AccountsAPI::give_email(JSONRequest request, CallerCheck check) {
 }
 
 Task<Response> AccountsAPI::send_body(const JSONRequest& request, std::string path) const {
-    return parts_.people.ask(patient(
-        following(request, request.method(), std::move(path), json_text(request.object()))));
+    request.object();  // refuses any other body
+    return parts_.people.ask(
+        patient(following(request, request.method(), std::move(path), request.body())));
 }
 
 Task<Response> AccountsAPI::delete_account(JSONRequest request, CallerCheck check) {

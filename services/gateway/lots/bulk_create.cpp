@@ -133,6 +133,7 @@ Task<Response> create_auctions(Scheduler& loop, WritePath& writes, const JSONReq
     limited.set_client(request.client());
     limited.set_caller(request.caller());
     limited.set_trace(request.trace());
+    if (!request.is_from_service()) limited.reuse(request.long_body());
     static const auto& operation = api::operation_at("POST", "/api/auctions/bulk");
     auto ignored = api::check_names(operation, limited, api::Checked::body);
     return with_warnings(std::move(ignored), BulkCreate::run(&loop, &writes, std::move(limited)));
