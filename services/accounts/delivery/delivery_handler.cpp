@@ -21,17 +21,17 @@ using nlohmann::json;
 constexpr std::int64_t start_again_ms = 200;
 constexpr std::int64_t push_lifetime_seconds = 6 * 3'600;
 
-Response delivery_answer(const char* result, const std::string& reason) {
-    return JSONResponse(200, {{"result", result}, {"reason", reason}, {"encloses", true}});
+Response delivery_answer(const char* result, const std::string& reason,
+                         nlohmann::json further = nlohmann::json::object()) {
+    further.update({{"result", result}, {"reason", reason}, {"encloses", true}});
+    return JSONResponse(200, further);
 }
 
 Response delivery_answer(const MailOutcome& outcome, const Mailer& mailer) {
     constexpr const char* results[] = {"sent", "refused", "deferred", "failed"};
-    return JSONResponse(200, {{"result", results[static_cast<int>(outcome.result)]},
-                              {"reason", outcome.reason},
-                              {"encloses", true},
-                              {"under_way", outcome.is_under_way},
-                              {"pause_us", mailer.pause_left_us()}});
+    return delivery_answer(
+        results[static_cast<int>(outcome.result)], outcome.reason,
+        {{"under_way", outcome.is_under_way}, {"pause_us", mailer.pause_left_us()}});
 }
 
 std::vector<AccountNumber> debtors_in(const JSONRequest& request) {
