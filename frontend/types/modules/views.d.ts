@@ -115,11 +115,8 @@ declare module '*/print_panel.js' {
     show(content: Node, link: string | null): void;
     clear(): void;
   }
-  class PrintForm {
-    constructor(fields: import('*/field.js').Field[], action: string, onSubmit: () => void);
-    readonly root: HTMLElement;
-    readonly status: import('*/form_status.js').FormStatus;
-  }
+  function printForm(fields: import('*/field.js').Field[], action: string, submit: () => void):
+    import('../../static/parts/form.js').RequestForm;
   function houseLine(model: Pick<Model, 'house'>, sale?: Api.Sale | null): HTMLElement;
   function isOfThisComputer(link: string): boolean;
 }

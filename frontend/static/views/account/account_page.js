@@ -3,12 +3,11 @@
 import { rename, signOut } from '../../connection/session.js';
 import { write } from '../../connection/writes.js';
 import { formatFullTime, formatPrice } from '../../format/locale.js';
+import { submitButton } from '../../parts/button.js';
 import { admissionWords, CardLink } from '../../parts/card_words.js';
-import { confirm } from '../../parts/confirmation.js';
 import { element, setText } from '../../parts/element.js';
-import { Field } from '../../parts/field.js';
 import { fold } from '../../parts/fold.js';
-import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { RequestForm } from '../../parts/form.js';
 import { saleNameOf } from '../../parts/sale_words.js';
 import { ROLE_WORDS } from '../../parts/role_words.js';
 import { nameProblem } from '../../state/identity.js';
@@ -17,8 +16,8 @@ import { CredentialList } from './credential_list.js';
 import { DevicePanel } from './device_panel.js';
 import { OwnSignIn } from './own_sign_in.js';
 import { SavedCardPanel } from './saved_card.js';
-import { sessionsPanel } from './session_list.js';
-import { nameHintOf } from './sign_in_ways.js';
+import { confirmSignOut, sessionsPanel } from './session_list.js';
+import { nameField, nameHintOf } from './sign_in_ways.js';
 import { returnToPage, wantedPage } from './wanted_page.js';
 
 export class AccountPage {
@@ -27,9 +26,7 @@ export class AccountPage {
   #identity;
   #heading = element('h2', { className: 'page-title data' });
   #facts = element('dl', { className: 'facts' });
-  #name = new Field(texts.shell.yourName, element('input', {
-    name: 'name', maxLength: 255, autocomplete: 'name',
-  }));
+  #name = nameField();
   #forBidding = element('p', { className: 'session-hint' }, texts.account.forBidding, ' ',
     element('a', { href: '#/in', textContent: texts.shell.signIn }));
   #next = element('p', { className: 'session-hint' });
@@ -55,18 +52,11 @@ export class AccountPage {
     this.#device = new DevicePanel(model);
     this.#signIn = new OwnSignIn(identity);
     this.#sessions = sessionsPanel(identity);
-    const renaming = formOf(this.#name.root, button(texts.account.save, 'button-primary'));
-    const renamingStatus = new FormStatus(renaming);
-    renaming.addEventListener('submit', (event) => {
-      event.preventDefault();
-      const name = this.#name.value;
-      if (!this.#name.showProblem(nameProblem(name))) return;
-      renamingStatus.follow(
-        (onRetry) => rename(identity, name, onRetry), () => texts.account.saved);
-    });
+    const renaming = new RequestForm('stacked-form',
+      [this.#name.root, submitButton(texts.account.save)], (status) => this.#rename(status));
     this.root = element('div', { className: 'view narrow-view' }, this.#heading,
-      this.#next, this.#cardLink.root, this.#forBidding, this.#facts, renaming, this.#card.root,
-      this.#device.root, this.#recovery,
+      this.#next, this.#cardLink.root, this.#forBidding, this.#facts, renaming.root,
+      this.#card.root, this.#device.root, this.#recovery,
       this.#signIn.root, element('section', { className: 'panel' },
         element('h3', { textContent: texts.account.signOut }), this.#signOutForm()),
       this.#sessions.root, this.#tokens.root);
@@ -127,54 +117,47 @@ export class AccountPage {
     this.#device.clear();
   }
 
+  #rename(status) {
+    const name = this.#name.value;
+    if (!this.#name.showProblem(nameProblem(name))) return;
+    status.follow((onRetry) => rename(this.#identity, name, onRetry), () => texts.account.saved);
+  }
+
   #signOutForm() {
-    const here = button(texts.account.signOut);
-    const everywhere = button(texts.account.signOutEverywhere);
-    everywhere.value = 'everywhere';
-    const form = formOf(element('p', {
-      className: 'note', textContent: texts.account.everywhereHint,
-    }), element('div', { className: 'join-choices' }, here, everywhere));
-    const status = new FormStatus(form);
-    form.addEventListener('submit', async (event) => {
-      event.preventDefault();
-      const isEverywhere = event.submitter === everywhere;
-      const sure = await confirm({
-        title: texts.account.signOutQuestion, action: texts.account.signOut,
-        body: element('p', { textContent: texts.account.signOutWarning }),
-      });
-      if (!sure) return;
-      status.follow((onRetry) => signOut(this.#identity, isEverywhere, onRetry), () => {
+    const here = submitButton(texts.account.signOut, 'button');
+    const everywhere = submitButton(texts.account.signOutEverywhere, 'button');
+    return new RequestForm('stacked-form', [
+      element('p', { className: 'note', textContent: texts.account.everywhereHint }),
+      element('div', { className: 'join-choices' }, here, everywhere),
+    ], async (status, { submitter }) => {
+      if (!await confirmSignOut()) return;
+      status.follow((onRetry) => signOut(this.#identity, submitter === everywhere, onRetry), () => {
         location.hash = '#/auctions';
         return '';
       });
-    });
-    return form;
+    }).root;
   }
 }
 
 // Tokens let programs act for the user. The server shows a token once.
 class Tokens {
   #list;
-  #new = element('p', { className: 'new-token', hidden: true });
-  #status;
+  #new = element('p', { className: 'new-token', role: 'status', hidden: true });
 
   constructor() {
-    const form = formOf(this.#new, button(texts.account.newToken));
-    this.#status = new FormStatus(form);
+    const form = new RequestForm('stacked-form',
+      [this.#new, submitButton(texts.account.newToken, 'button')],
+      (status) => status.follow((onRetry) => write('POST', 'api/tokens', {}, onRetry),
+        ({ answer }) => {
+          this.#show(answer);
+          return '';
+        }));
     this.#list = new CredentialList('tokens',
       ({ expires_at: expires }) => texts.account.validUntil({ time: formatFullTime(expires) }),
-      this.#status);
-    this.#new.setAttribute('role', 'status');
-    form.addEventListener('submit', (event) => {
-      event.preventDefault();
-      this.#status.follow((onRetry) => write('POST', 'api/tokens', {}, onRetry), ({ answer }) => {
-        this.#show(answer);
-        return '';
-      });
-    });
+      form.status);
     this.root = fold(texts.account.tokens,
       element('p', { className: 'note', textContent: texts.account.tokensHint }),
-      this.#list.root, form);
+      this.#list.root, form.root);
   }
 
   read() {
@@ -188,14 +171,4 @@ class Tokens {
       element('code', { className: 'data', textContent: token }));
     this.#list.update();
   }
-}
-
-function button(textContent, className = '') {
-  return element('button', { className: `button ${className}`, textContent });
-}
-
-// Adds a line for FormStatus.
-function formOf(...parts) {
-  const line = statusLine();
-  return element('form', { className: 'stacked-form', noValidate: true }, ...parts, line);
 }

@@ -4,11 +4,12 @@ import { consentTo, goToSaveCard } from '../../connection/saved_card.js';
 import { formatForField } from '../../format/amounts.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { AmountField } from '../../parts/amount_field.js';
-import { button } from '../../parts/button.js';
+import { button, submitButton } from '../../parts/button.js';
 import {
   admissionWords, cardWords, consentWords, proposedConsent,
 } from '../../parts/card_words.js';
 import { element, setText } from '../../parts/element.js';
+import { onSubmit } from '../../parts/form.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { guarded } from '../../parts/press_guard.js';
 import { hashOf } from '../../parts/router.js';
@@ -28,7 +29,7 @@ export class CardPage {
   #signIn = element('a', { className: 'button button-primary', textContent: texts.items.signIn });
   #amount = new AmountField(texts.card.upTo, { name: 'up_to' }, texts.card.upToHint);
   #promise = element('p', { className: 'data' });
-  #submit = guarded(element('button', { className: 'button button-primary' }));
+  #submit = guarded(submitButton(''));
   #end = button(texts.card.end, () => this.#send(0));
   #form = element('form', { className: 'stacked-form', noValidate: true }, this.#amount.root,
     this.#promise, element('div', { className: 'join-choices' }, this.#submit, this.#end),
@@ -42,8 +43,7 @@ export class CardPage {
     this.#model = model;
     this.#panel = new SavedCardPanel(model, () => this.#returnHash());
     this.#form.addEventListener('input', () => this.draw());
-    this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
-      event.preventDefault();
+    onSubmit(this.#form, () => {
       const amount = this.#amount.read({ currency: model.sales.find(this.#saleId)?.currency });
       if (amount !== undefined) this.#send(amount);
     });

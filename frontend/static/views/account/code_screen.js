@@ -10,6 +10,7 @@ import { write } from '../../connection/writes.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { onSubmit } from '../../parts/form.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { language, texts } from '../../texts/texts.js';
 
@@ -62,10 +63,7 @@ export class CodeScreen {
     this.#onChange = onChange;
     this.#onCode = onCode;
     this.#code.control.addEventListener('input', () => this.#readCode());
-    this.root.addEventListener('submit', (event) => {
-      event.preventDefault();
-      this.#readCode();
-    });
+    onSubmit(this.root, () => this.#readCode());
     addEventListener('popstate', () => { if (!this.#entry.codeStep) this.close(); });
     // She has opened the link in another tab.
     identity.listen(() => { if (identity.account !== null && !this.#status.busy) this.close(); });

@@ -4,8 +4,9 @@ import { hasPasskeys, makePasskey } from '../../connection/passkeys.js';
 import { assertRequestError, read } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
 import { formatFullTime } from '../../format/locale.js';
+import { submitButton } from '../../parts/button.js';
 import { element } from '../../parts/element.js';
-import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { RequestForm } from '../../parts/form.js';
 import { language, texts } from '../../texts/texts.js';
 import { credentialRow } from './credential_list.js';
 import { emailField, emailProblem } from './sign_in_ways.js';
@@ -13,28 +14,34 @@ import { emailField, emailProblem } from './sign_in_ways.js';
 export class OwnSignIn {
   #identity;
   #email = emailField(texts.account.newEmailHint);
-  #emailForm;
-  #messages = element('input', { type: 'checkbox', name: 'messages' });
+  #messages = element('input',
+    { type: 'checkbox', name: 'messages', onchange: () => this.#saveMessages() });
+  #emailForm = new RequestForm('stacked-form', [
+    this.#email.root, submitButton(texts.account.sendLink, 'button'),
+    element('label', { className: 'check' }, this.#messages, texts.account.messagesHint),
+  ], () => this.#saveEmail());
   #passkeys = element('ul', { className: 'credential-list' });
-  #passkeyForm;
-  #status;
+  #passkeyForm = new RequestForm('stacked-form', [
+    element('h4', { textContent: texts.account.passkeys }),
+    element('p', { className: 'note', textContent: texts.account.passkeysHint }), this.#passkeys,
+    submitButton(texts.account.newPasskey, 'button'),
+  ], () => this.#addPasskey());
+  #status = this.#passkeyForm.status;
 
   constructor(identity) {
     this.#identity = identity;
-    this.#emailForm = this.#makeEmailForm();
-    this.#passkeyForm = this.#makePasskeyForm();
     this.root = element('section', { className: 'panel' },
       element('h3', { textContent: texts.account.signInAgain }),
-      this.#emailForm, this.#passkeyForm);
+      this.#emailForm.root, this.#passkeyForm.root);
   }
 
   async update() {
     try {
       const { sign_in: ways, account } = await read('api/me');
-      this.#emailForm.hidden = !ways.includes('email');
-      this.#passkeyForm.hidden = !hasPasskeys || !ways.includes('passkey');
+      this.#emailForm.root.hidden = !ways.includes('email');
+      this.#passkeyForm.root.hidden = !hasPasskeys || !ways.includes('passkey');
       this.root.hidden = account?.for_bidding === true
-        || (this.#emailForm.hidden && this.#passkeyForm.hidden);
+        || (this.#emailForm.root.hidden && this.#passkeyForm.root.hidden);
       this.#email.control.value = account?.email ?? '';
       this.#messages.checked = account?.messages ?? false;
       this.#messages.parentElement.hidden = !account?.email;
@@ -49,41 +56,25 @@ export class OwnSignIn {
 
   get #path() { return `api/accounts/${this.#identity.account.number}`; }
 
-  #makeEmailForm() {
-    const form = element('form', { className: 'stacked-form', noValidate: true }, this.#email.root,
-      element('button', { className: 'button', textContent: texts.account.sendLink }),
-      element('label', { className: 'check' }, this.#messages, texts.account.messagesHint),
-      statusLine());
-    const status = new FormStatus(form);
-    this.#messages.addEventListener('change', () => status.follow(
+  #saveMessages() {
+    this.#emailForm.status.follow(
       (onRetry) => write('PATCH', this.#path, { messages: this.#messages.checked }, onRetry),
-      () => texts.account.saved));
-    form.addEventListener('submit', (event) => {
-      event.preventDefault();
-      if (!this.#email.showProblem(emailProblem(this.#email.control))) return;
-      const fields = { email: this.#email.value, language };
-      status.follow((onRetry) => write('PATCH', this.#path, fields, onRetry),
-        () => texts.account.confirmEmail);
-    });
-    return form;
+      () => texts.account.saved);
   }
 
-  #makePasskeyForm() {
-    const form = element('form', { className: 'stacked-form' },
-      element('h4', { textContent: texts.account.passkeys }),
-      element('p', { className: 'note', textContent: texts.account.passkeysHint }), this.#passkeys,
-      element('button', { className: 'button', textContent: texts.account.newPasskey }),
-      statusLine());
-    this.#status = new FormStatus(form);
-    form.addEventListener('submit', (event) => {
-      event.preventDefault();
-      this.#status.follow(async (onRetry) => {
-        const made = await makePasskey(this.#identity.account);
-        if (made !== null) await this.#change(...made, onRetry);
-        return made !== null;
-      }, (isMade) => (isMade ? texts.account.saved : texts.account.noPasskeyMade));
-    });
-    return form;
+  #saveEmail() {
+    if (!this.#email.showProblem(emailProblem(this.#email.control))) return;
+    const fields = { email: this.#email.value, language };
+    this.#emailForm.status.follow((onRetry) => write('PATCH', this.#path, fields, onRetry),
+      () => texts.account.confirmEmail);
+  }
+
+  #addPasskey() {
+    this.#status.follow(async (onRetry) => {
+      const made = await makePasskey(this.#identity.account);
+      if (made !== null) await this.#change(...made, onRetry);
+      return made !== null;
+    }, (isMade) => (isMade ? texts.account.saved : texts.account.noPasskeyMade));
   }
 
   // passkey: null deletes it.

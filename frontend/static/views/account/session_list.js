@@ -27,6 +27,13 @@ export function sessionsPanel(identity) {
   return { root, update: () => list.update() };
 }
 
+export function confirmSignOut() {
+  return confirm({
+    title: texts.account.signOutQuestion, action: texts.account.signOut,
+    body: element('p', { textContent: texts.account.signOutWarning }),
+  });
+}
+
 /** @extends {CredentialList<Session>} */
 class SessionList extends CredentialList {
   #identity;
@@ -58,11 +65,7 @@ class SessionList extends CredentialList {
 
   /** @param {Session} session */
   async #end(session) {
-    const sure = !session.is_current || await confirm({
-      title: texts.account.signOutQuestion, action: texts.account.signOut,
-      body: element('p', { textContent: texts.account.signOutWarning }),
-    });
-    if (!sure) return;
+    if (session.is_current && !await confirmSignOut()) return;
     this.#status.follow(async (/** @type {() => void} */ onRetry) => {
       await this.revoke(session, onRetry);
       await (session.is_current ? updateIdentity(this.#identity) : this.update());

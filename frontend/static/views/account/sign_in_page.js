@@ -3,13 +3,13 @@
 // link.
 
 import { checkLink, signIn } from '../../connection/session.js';
+import { button, submitButton } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
-import { Field } from '../../parts/field.js';
-import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { RequestForm } from '../../parts/form.js';
 import { takeOver } from '../../state/device_state.js';
 import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/texts.js';
-import { nameHintOf, SignInWays } from './sign_in_ways.js';
+import { nameField, nameHintOf, SignInWays } from './sign_in_ways.js';
 import {
   pageOfLink, returnToDoor, returnToPage, wantDoor, wantedPage, wantPage,
 } from './wanted_page.js';
@@ -52,40 +52,28 @@ export class SignInPage {
   #heading = element('h2', { className: 'page-title' });
   #words = element('p', { className: 'data', ariaLive: 'polite' });
   #failure = element('p', { className: 'field-problem', role: 'alert' });
-  #form;
-  #name = new Field(texts.shell.yourName, element('input', {
-    name: 'name', maxLength: 255, autocomplete: 'name',
-  }));
-  #status;
+  #name = nameField();
+  #form = new RequestForm('join-form', [this.#name.root, submitButton(texts.account.join)],
+    () => this.#join());
   #ways;
   #content;
   #forGuests = element('p');
   #forOperators = element('p', { className: 'note' },
     texts.account.operatorsLink, ' ', element('code', { textContent: 'gavel link' }));
   #continue = element('a', { className: 'button button-primary', textContent: texts.account.goOn });
-  #useLink = element('button', {
-    className: 'button', type: 'button', textContent: texts.account.useLink,
-  });
+  #useLink;
 
   constructor(model, requestDraw) {
     const { identity } = model;
     this.#model = model;
     this.#identity = identity;
-    this.#form = element('form', { className: 'join-form', noValidate: true }, this.#name.root,
-      element('button', { className: 'button button-primary', textContent: texts.account.join }),
-      statusLine());
-    this.#status = new FormStatus(this.#form);
-    this.#form.addEventListener('submit', (event) => {
-      event.preventDefault();
-      this.#join();
-    });
-    this.#useLink.addEventListener('click', () => {
+    this.#useLink = button(texts.account.useLink, () => {
       this.#usesLink = true;
       requestDraw();
     });
     this.#ways = new SignInWays(identity, () => this.#leave(), () => this.draw());
-    this.#content = element('div', {}, this.#heading,
-      this.#failure, this.#words, this.#form, this.#ways.root, this.#forGuests, this.#forOperators,
+    this.#content = element('div', {}, this.#heading, this.#failure, this.#words,
+      this.#form.root, this.#ways.root, this.#forGuests, this.#forOperators,
       element('div', { className: 'join-choices' }, this.#continue, this.#useLink));
     this.root = element('div', { className: 'view narrow-view welcome' }, this.#content,
       this.#ways.code.root);
@@ -117,7 +105,7 @@ export class SignInPage {
     this.#usesLink = false;
     this.#name.control.value = this.#identity.chosenName;
     this.#name.clear();
-    this.#status.show('');
+    this.#form.status.show('');
     this.#ways.code.resume();
     this.#checkLink();
   }
@@ -149,7 +137,7 @@ export class SignInPage {
     const { account } = this.#identity;
     const hasLink = this.#secret !== null && !this.#isSpent;
     const joins = hasLink && (account === null || this.#usesLink);
-    this.#form.hidden = !joins || this.#check !== null;
+    this.#form.root.hidden = !joins || this.#check !== null;
     this.#name.root.hidden = !this.#asksName;
     this.#name.setHint(nameHintOf(this.#model));
     this.#content.hidden = this.#ways.code.isOpen;
@@ -194,7 +182,7 @@ export class SignInPage {
     }
     this.#usesLink = true; // the form stays until the next page opens
     const proof = { link: this.#secret, name, keep_name: true };
-    this.#status.follow((onRetry) => signIn(this.#identity, proof, onRetry), () => {
+    this.#form.status.follow((onRetry) => signIn(this.#identity, proof, onRetry), () => {
       if (kind === 'device') takeOver(state, this.#model);
       if (kind === 'recovery' && this.#identity.isOperator) {
         location.replace('#/operators/recovery?used=1');

@@ -3,9 +3,10 @@
 import { askPasskey, hasPasskeys } from '../../connection/passkeys.js';
 import { signIn } from '../../connection/session.js';
 import { write } from '../../connection/writes.js';
+import { submitButton } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
-import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { RequestForm } from '../../parts/form.js';
 import { nameProblem } from '../../state/identity.js';
 import { language, texts } from '../../texts/texts.js';
 import { CodeScreen } from './code_screen.js';
@@ -14,20 +15,19 @@ import { wantedId } from './wanted_page.js';
 export class SignInWays {
   #identity;
   #onSignedIn;
-  #passkey;
+  #passkey = new RequestForm('stacked-form', [submitButton(texts.account.usePasskey, 'button')],
+    (status) => this.#usePasskey(status)).root;
   #provider = element('a', { className: 'button', href: 'api/sign_in/provider' });
-  #name = new Field(texts.shell.yourName,
-    element('input', { name: 'name', maxLength: 255, autocomplete: 'name' }));
+  #name = nameField();
   #address = emailField('');
-  #send = element('button', { className: 'button button-primary' });
-  #email;
+  #send = submitButton('');
+  #email = new RequestForm('stacked-form', [this.#name.root, this.#address.root, this.#send],
+    (status) => this.#sendMail(status)).root;
 
   // onChange() is called when the screen for the code opens or closes.
   constructor(identity, onSignedIn, onChange) {
     this.#identity = identity;
     this.#onSignedIn = onSignedIn;
-    this.#passkey = this.#passkeyForm();
-    this.#email = this.#emailForm();
     this.code = new CodeScreen(identity, this.#address.control, onChange, onSignedIn);
     this.root = element('div', { className: 'sign-in-ways' }, this.#email, this.#passkey,
       element('div', { className: 'join-choices' }, this.#provider));
@@ -44,46 +44,31 @@ export class SignInWays {
     setText(this.#send, isForStaff ? texts.account.sendLink : texts.account.sendCode);
   }
 
-  #passkeyForm() {
-    const form = element('form', { className: 'stacked-form' },
-      element('button', { className: 'button', textContent: texts.account.usePasskey }),
-      statusLine());
-    const status = new FormStatus(form);
-    form.addEventListener('submit', (event) => {
-      event.preventDefault();
-      status.follow(async (onRetry) => {
-        const passkey = await askPasskey();
-        if (passkey === null) return false;
-        await signIn(this.#identity, { passkey }, onRetry);
-        return true;
-      }, (isSignedIn) => {
-        if (isSignedIn) this.#onSignedIn();
-        return isSignedIn ? '' : texts.account.noPasskey;
-      });
+  #usePasskey(status) {
+    status.follow(async (onRetry) => {
+      const passkey = await askPasskey();
+      if (passkey === null) return false;
+      await signIn(this.#identity, { passkey }, onRetry);
+      return true;
+    }, (isSignedIn) => {
+      if (isSignedIn) this.#onSignedIn();
+      return isSignedIn ? '' : texts.account.noPasskey;
     });
-    return form;
   }
 
-  #emailForm() {
+  #sendMail(status) {
     const [name, email] = [this.#name, this.#address];
-    const form = element('form', { className: 'stacked-form', noValidate: true }, name.root,
-      email.root, this.#send, statusLine());
-    const status = new FormStatus(form);
-    form.addEventListener('submit', (event) => {
-      event.preventDefault();
-      const hasName = name.root.hidden || name.showProblem(nameProblem(name.value));
-      if (!email.showProblem(emailProblem(email.control)) || !hasName) return;
-      const lot = wantedId() ?? undefined;
-      if (name.root.hidden) {
-        const fields = { email: email.value, language, auction_id: lot };
-        status.follow((onRetry) => write('POST', 'api/sign_in', fields, onRetry),
-          () => texts.account.linkSent);
-      } else {
-        const question = { email: email.value, name: name.value.trim(), lot, wish: true };
-        status.follow((onRetry) => this.code.ask(question, onRetry), () => '');
-      }
-    });
-    return form;
+    const hasName = name.root.hidden || name.showProblem(nameProblem(name.value));
+    if (!email.showProblem(emailProblem(email.control)) || !hasName) return;
+    const lot = wantedId() ?? undefined;
+    if (name.root.hidden) {
+      const fields = { email: email.value, language, auction_id: lot };
+      status.follow((onRetry) => write('POST', 'api/sign_in', fields, onRetry),
+        () => texts.account.linkSent);
+    } else {
+      const question = { email: email.value, name: name.value.trim(), lot, wish: true };
+      status.follow((onRetry) => this.code.ask(question, onRetry), () => '');
+    }
   }
 }
 
@@ -91,6 +76,11 @@ export class SignInWays {
 export function nameHintOf({ house, sales }) {
   const isHidden = house.profile.bidder_names === 'hidden' || sales.current?.has_paddles;
   return isHidden ? '' : texts.account.nameHint;
+}
+
+export function nameField() {
+  return new Field(texts.shell.yourName,
+    element('input', { name: 'name', maxLength: 255, autocomplete: 'name' }));
 }
 
 export function emailField(hint) {

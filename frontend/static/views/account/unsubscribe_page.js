@@ -2,35 +2,28 @@
 // links, too, so only the button ends the messages.
 
 import { write } from '../../connection/writes.js';
+import { submitButton } from '../../parts/button.js';
 import { element } from '../../parts/element.js';
-import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { RequestForm } from '../../parts/form.js';
 import { texts } from '../../texts/texts.js';
 
 export class UnsubscribePage {
   title = texts.account.unsubscribe;
   #key = '';
-  #status;
+  #form = new RequestForm('stacked-form', [submitButton(texts.account.unsubscribe)], (status) => {
+    const path = `api/unsubscribe/${encodeURIComponent(this.#key)}`;
+    status.follow((onRetry) => write('POST', path, null, onRetry),
+      () => texts.account.unsubscribed);
+  });
 
   constructor() {
-    const form = element('form', { className: 'stacked-form' },
-      element('button', {
-        className: 'button button-primary', textContent: texts.account.unsubscribe,
-      }),
-      statusLine());
-    this.#status = new FormStatus(form);
-    form.addEventListener('submit', (event) => {
-      event.preventDefault();
-      const path = `api/unsubscribe/${encodeURIComponent(this.#key)}`;
-      this.#status.follow((onRetry) => write('POST', path, null, onRetry),
-        () => texts.account.unsubscribed);
-    });
     this.root = element('div', { className: 'view narrow-view welcome' },
       element('h2', { className: 'page-title', textContent: texts.account.messages }),
-      element('p', { textContent: texts.account.unsubscribeHint }), form);
+      element('p', { textContent: texts.account.unsubscribeHint }), this.#form.root);
   }
 
   open({ path: [, key = ''] }) {
     this.#key = key;
-    this.#status.show('');
+    this.#form.status.show('');
   }
 }

@@ -9,10 +9,12 @@ import { auctionPath, write } from '../../connection/writes.js';
 import { formatMoney } from '../../format/locale.js';
 import { COPY_BIDDERS_SHOWN } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
+import { submitButton } from '../../parts/button.js';
 import { confirm, opened } from '../../parts/confirmation.js';
 import { button, textInput } from '../../parts/controls.js';
 import { element, newId, replaceKeepingFocus } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { onSubmit } from '../../parts/form.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { displayName } from '../../state/account_names.js';
 import { winnerOf } from '../../state/auction.js';
@@ -54,11 +56,8 @@ export class CopiesDialog {
       this.#other.root, statusLine(),
       element('div', { className: 'dialog-actions' },
         button(texts.operators.closeDialog, () => this.#root.close()),
-        element('button', { className: 'button', textContent: texts.copies.sellToOther })));
-    form.addEventListener('submit', (event) => {
-      event.preventDefault();
-      this.#sellToOther();
-    });
+        submitButton(texts.copies.sellToOther, 'button')));
+    onSubmit(form, () => this.#sellToOther());
     this.#status = new FormStatus(form);
     this.#root = element('dialog', { className: 'dialog' }, form);
     this.#root.setAttribute('aria-labelledby', title.id);

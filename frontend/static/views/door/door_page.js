@@ -6,6 +6,7 @@ import { RequestError } from '../../connection/requests.js';
 import { formatWhole } from '../../format/locale.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
+import { onSubmit } from '../../parts/form.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { redirect, replaceHash } from '../../parts/router.js';
 import { resembling } from '../../state/people.js';
@@ -69,10 +70,7 @@ export class DoorPage {
     const form = element('form', { className: 'field door-search' },
       this.#search.field, statusLine(), this.#otherEvent);
     this.#status = new FormStatus(form);
-    form.addEventListener('submit', (/** @type {Event} */ event) => {
-      event.preventDefault();
-      this.#enter();
-    });
+    onSubmit(form, () => this.#enter());
     // The last party's paddle must not stand above the next party.
     form.addEventListener('input', () => {
       this.#otherEvent.replaceChildren();

@@ -8,6 +8,7 @@ import { HISTORY_ROWS, TEXT_SHOWN } from '../../limits.js';
 import { AuctionPicker } from '../../parts/auction_picker.js';
 import { element, setText, timeElement } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { onSubmit } from '../../parts/form.js';
 import { hashOf } from '../../parts/router.js';
 import { Table } from '../../parts/table.js';
 import { readEvent } from '../../state/auction.js';
@@ -51,10 +52,7 @@ export class HistoryPage {
     const filters = element('form', { className: 'filters', noValidate: true },
       this.#picker.root, new Field(texts.history.type, this.#type).root);
     filters.addEventListener('change', () => this.#ask());
-    filters.addEventListener('submit', (event) => {
-      event.preventDefault();
-      this.#ask();
-    });
+    onSubmit(filters, () => this.#ask());
     const pager = element('nav', { className: 'pager' }, this.#newest, this.#older);
     pager.setAttribute('aria-label', texts.history.pages);
     this.root = element('div', { className: 'view sheet' },

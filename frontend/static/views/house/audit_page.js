@@ -7,6 +7,7 @@ import { shortened } from '../../format/text.js';
 import { AUDIT_ROWS, AUDIT_ROWS_SEARCHED, TEXT_SHOWN } from '../../limits.js';
 import { element, setText, timeElement } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { onSubmit } from '../../parts/form.js';
 import { hashOf } from '../../parts/router.js';
 import { dataText, Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
@@ -112,10 +113,7 @@ export class AuditPage {
     const filters = element('form', { className: 'filters', noValidate: true },
       this.#account.root, this.#kind.root);
     filters.addEventListener('change', () => this.#filter());
-    filters.addEventListener('submit', (event) => {
-      event.preventDefault();
-      this.#filter();
-    });
+    onSubmit(filters, () => this.#filter());
     this.#older.addEventListener('click', () => this.#loader.follow());
     this.root = element('div', { className: 'view sheet' }, filters, this.#status,
       this.#table.root, element('div', { className: 'table-end' }, this.#older));

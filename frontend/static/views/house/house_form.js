@@ -5,8 +5,10 @@ import { readHouse } from '../../connection/reads.js';
 import { write } from '../../connection/writes.js';
 import { bytesOf } from '../../format/text.js';
 import { HOUSE_NAME_BYTES, HOUSE_TEXT_BYTES, PRIVACY_NOTICE_BYTES } from '../../limits.js';
+import { submitButton } from '../../parts/button.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { onSubmit } from '../../parts/form.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { readableAccent, USUAL_ACCENT } from '../../state/house.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -59,14 +61,11 @@ export class HouseForm {
       element('div', { className: 'field-row' }, this.#currency.root, this.#choices.zone),
       element('div', { className: 'field-row' }, this.#logo.root, this.#accent.root),
       this.#groups.root,
-      element('div', { className: 'form-end' },
-        element('button', { className: 'button button-primary', textContent: texts.selling.save }),
-        statusLine()));
+      element('div', { className: 'form-end' }, submitButton(texts.selling.save), statusLine()));
     this.#form = form;
     this.#status = new FormStatus(form);
     this.#accent.control.addEventListener('input', () => this.#explainAccent());
-    form.addEventListener('submit', (event) => {
-      event.preventDefault();
+    onSubmit(form, () => {
       if (this.#check()) this.#save();
     });
     this.#unsaved = new UnsavedChanges(form, () => this.open());

@@ -6,9 +6,9 @@ import { write } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN } from '../../limits.js';
-import { button } from '../../parts/button.js';
+import { button, submitButton } from '../../parts/button.js';
 import { element, setText, timeElement } from '../../parts/element.js';
-import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { RequestForm } from '../../parts/form.js';
 import { hashOf } from '../../parts/router.js';
 import { dataText, Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
@@ -48,9 +48,9 @@ export class MailsPage {
     { name: texts.mails.recipient, isHeader: true }, { name: texts.operators.state },
     { name: texts.mails.about }, { name: texts.operators.time }, { name: texts.mails.reason },
   ]);
-  #retry = element('button', { className: 'button' });
-  #retryForm = element('form', { className: 'mail-form' }, this.#retry, statusLine());
-  #status = new FormStatus(this.#retryForm);
+  #retry = submitButton('', 'button');
+  #retryForm = new RequestForm('mail-form', [this.#retry], () => this.#sendAgain());
+  #status = this.#retryForm.status;
   #outbox = panelWithTable({
     id: 'outbox', title: texts.mails.outbox, summary: [this.#counts], table: this.#table,
   });
@@ -65,8 +65,7 @@ export class MailsPage {
     this.#store = store;
     this.#identity = identity;
     this.#watch = new MailWatch(requestDraw);
-    this.#retryForm.addEventListener('submit', (event) => this.#sendAgain(event));
-    this.#outbox.append(this.#retryForm);
+    this.#outbox.append(this.#retryForm.root);
     this.root = element('div', { className: 'view sheet' }, this.#headline,
       this.#reason, this.#outbox, this.#test);
   }
@@ -155,9 +154,7 @@ export class MailsPage {
     }
   }
 
-  /** @param {Event} event */
-  #sendAgain(event) {
-    event.preventDefault();
+  #sendAgain() {
     const isOff = this.#watch.outbox?.status === 'off';
     this.#status.follow((/** @type {() => void} */ onRetry) => (
       isOff ? write('PATCH', 'api/outbox', { status: 'on' }, onRetry)
@@ -168,16 +165,12 @@ export class MailsPage {
   /** @returns {HTMLFormElement} */
   #testForm() {
     const email = emailField(texts.mails.testHint);
-    const form = element('form', { className: 'mail-form', noValidate: true }, email.root,
-      element('button', { className: 'button', textContent: texts.mails.sendTest }), statusLine());
-    const status = new FormStatus(form);
-    form.addEventListener('submit', (/** @type {Event} */ event) => {
-      event.preventDefault();
+    const send = submitButton(texts.mails.sendTest, 'button');
+    return new RequestForm('mail-form', [email.root, send], (status) => {
       if (!email.showProblem(emailProblem(email.control))) return;
       status.follow((/** @type {() => void} */ onRetry) => sendTest(email.value, onRetry),
         () => texts.mails.testAccepted);
-    });
-    return form;
+    }).root;
   }
 }
 

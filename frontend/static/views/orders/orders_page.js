@@ -5,9 +5,11 @@ import { newIdempotencyKey } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { AmountField } from '../../parts/amount_field.js';
+import { submitButton } from '../../parts/button.js';
 import { button } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { onSubmit } from '../../parts/form.js';
 import { showStatus, statusLine } from '../../parts/form_status.js';
 import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { hashOf, replaceHash } from '../../parts/router.js';
@@ -68,8 +70,7 @@ export class OrdersPage {
   #form = element('form', { noValidate: true }, this.#levels,
     element('div', { className: 'desk-fields' },
       this.#amount.root, this.#quantity.root, this.#guest.root),
-    element('div', { className: 'sale-actions' },
-      element('button', { className: 'button button-primary', textContent: texts.desk.enter }),
+    element('div', { className: 'sale-actions' }, submitButton(texts.desk.enter),
       this.#action(texts.desk.undo, () => this.#queue.undo())),
     this.#spoken, this.#ofOthers, this.#entries);
   #released = statusLine();
@@ -91,10 +92,7 @@ export class OrdersPage {
       replaceHash(saleHash(this.#sale.id, 'orders', { item: this.#itemId }));
       this.draw();
     });
-    this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
-      event.preventDefault();
-      this.#submit();
-    });
+    onSubmit(this.#form, () => this.#submit());
     this.#amount.control.addEventListener('change', () => this.#callLevel());
     this.#amount.control.addEventListener('input', () => this.#drawLevels());
   }

@@ -6,6 +6,7 @@ import { formatForField } from '../../format/amounts.js';
 import { confirm, opened } from '../../parts/confirmation.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { onSubmit } from '../../parts/form.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { nameProblem } from '../../state/identity.js';
@@ -118,10 +119,7 @@ class AccountDialog {
     });
     signOut.addEventListener('click', () => this.#signOut(title.textContent));
     remove.addEventListener('click', () => this.#remove(title.textContent));
-    form.addEventListener('submit', (event) => {
-      event.preventDefault();
-      this.#save();
-    });
+    onSubmit(form, () => this.#save());
   }
 
   // A field is sent only after a change, since somebody else may have written it meanwhile.

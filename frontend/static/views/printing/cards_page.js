@@ -14,7 +14,7 @@ import { ownPaddleOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PageSale } from '../frame/page_sale.js';
 import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
-import { houseLine, PrintForm, PrintPanel, withLimit } from './print_panel.js';
+import { houseLine, printForm, PrintPanel, withLimit } from './print_panel.js';
 import { SlipLinks } from './slip_links.js';
 
 export class CardsPage {
@@ -29,7 +29,7 @@ export class CardsPage {
   #sale;
   #form;
   #links;
-  #listed = new PrintForm([], texts.operators.slipsForListed, () => this.#makeForListed());
+  #listed = printForm([], texts.operators.slipsForListed, () => this.#makeForListed());
   #result = new PrintPanel();
 
   constructor(model) {
@@ -37,7 +37,7 @@ export class CardsPage {
     this.#limit = new SaleLimitField(model);
     this.#sale = new PageSale(model);
     this.#links = new SlipLinks(model, true);
-    this.#form = new PrintForm([this.#count, this.#first, this.#limit],
+    this.#form = printForm([this.#count, this.#first, this.#limit],
       texts.operators.makeCards, () => this.#make());
     this.root = element('div', { className: 'view sheet print-view' }, this.#listed.root,
       element('p', { className: 'lead', textContent: texts.operators.cardsHint }), this.#form.root,

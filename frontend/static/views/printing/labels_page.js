@@ -12,7 +12,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { PageSale } from '../frame/page_sale.js';
 import { lotsOf } from '../frame/sale_field.js';
 import { bidSheet, catalogue, displaySheet, label } from './lot_papers.js';
-import { houseLine, PrintForm, PrintPanel } from './print_panel.js';
+import { houseLine, printForm, PrintPanel } from './print_panel.js';
 
 const PAPERS = { labels: label, sheets: bidSheet, displays: displaySheet };
 
@@ -32,7 +32,7 @@ export class LabelsPage {
   constructor(model) {
     this.#model = model;
     this.#sale = new PageSale(model, () => this.draw());
-    this.#form = new PrintForm([this.#kind, this.#lots], texts.room.prepare,
+    this.#form = printForm([this.#kind, this.#lots], texts.room.prepare,
       () => this.#prepare());
     this.root = element('div', { className: 'view sheet print-view' },
       this.#form.root, this.#result.root);

@@ -10,13 +10,13 @@ import { Field } from '../../parts/field.js';
 import { numberKey } from '../../state/auction.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PageSale } from '../frame/page_sale.js';
-import { houseLine, PrintForm, PrintPanel } from './print_panel.js';
+import { houseLine, printForm, PrintPanel } from './print_panel.js';
 
 export class PaddlesPage {
   #model;
   #sale;
   #numbers = new Field(texts.room.paddles, textInput('paddles'), texts.room.paddlesHint);
-  #form = new PrintForm([this.#numbers], texts.room.prepare, () => this.#prepare());
+  #form = printForm([this.#numbers], texts.room.prepare, () => this.#prepare());
   #result = new PrintPanel(texts.room.cutPaddles);
   root = element('div', { className: 'view sheet print-view' }, this.#form.root, this.#result.root);
 

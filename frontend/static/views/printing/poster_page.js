@@ -13,7 +13,7 @@ import { CredentialList } from '../account/credential_list.js';
 import { PageSale } from '../frame/page_sale.js';
 import { limitWords } from '../frame/sale_field.js';
 import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
-import { houseLine, PrintForm, PrintPanel, withLimit } from './print_panel.js';
+import { houseLine, printForm, PrintPanel, withLimit } from './print_panel.js';
 
 export class PosterPage {
   #model;
@@ -33,7 +33,7 @@ export class PosterPage {
     this.#model = model;
     this.#limit = new SaleLimitField(model);
     this.#sale = new PageSale(model);
-    this.#form = new PrintForm([this.#guests, this.#limit, this.#time], texts.operators.makePoster,
+    this.#form = printForm([this.#guests, this.#limit, this.#time], texts.operators.makePoster,
       () => this.#make());
     this.#links = new CredentialList('links', (link) => wordsOf(link, model), this.#form.status);
     this.root = element('div', { className: 'view sheet print-view' },

@@ -1,8 +1,9 @@
-// Shows cards, posters or labels, and prints them without the rest of the page. PrintForm asks for
-// what they need.
+// Shows cards, posters or labels, and prints them without the rest of the page. printForm() asks
+// for what they need.
 
+import { button, submitButton } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
-import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { RequestForm } from '../../parts/form.js';
 import { pictureOf } from '../../parts/picture.js';
 import { saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -10,18 +11,10 @@ import { limitWords } from '../frame/sale_field.js';
 
 const THIS_COMPUTER = /^(localhost|127\..*|\[::1\])$/;
 
-export class PrintForm {
-  // fields: each a Field. action: the words of the button, which calls onSubmit().
-  constructor(fields, action, onSubmit) {
-    this.root = element('form', { className: 'cards-form', noValidate: true },
-      ...fields.map((field) => field.root),
-      element('button', { className: 'button button-primary', textContent: action }), statusLine());
-    this.status = new FormStatus(this.root);
-    this.root.addEventListener('submit', (event) => {
-      event.preventDefault();
-      onSubmit();
-    });
-  }
+// fields: each a Field. action: the words of the button, which calls submit().
+export function printForm(fields, action, submit) {
+  const content = [...fields.map((field) => field.root), submitButton(action)];
+  return new RequestForm('cards-form', content, submit);
 }
 
 export class PrintPanel {
@@ -32,10 +25,7 @@ export class PrintPanel {
   // hint: what to do with the printed pages.
   constructor(hint = texts.operators.printNow) {
     this.#hint = hint;
-    const print = element('button', {
-      className: 'button button-primary', type: 'button', textContent: texts.operators.print,
-    });
-    print.addEventListener('click', () => window.print());
+    const print = button(texts.operators.print, () => window.print(), 'button button-primary');
     this.root = element('section', { className: 'panel print-panel', hidden: true },
       element('div', { className: 'panel-head' }, this.#words, print), this.#content);
   }

@@ -7,13 +7,13 @@ import { element } from '../../parts/element.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { displayName } from '../../state/account_names.js';
 import { texts } from '../../texts/staff_texts.js';
-import { houseLine, PrintForm, PrintPanel } from './print_panel.js';
+import { houseLine, printForm, PrintPanel } from './print_panel.js';
 
 export class RecoveryPage {
   title = texts.account.recovery;
   #model;
   #used = element('p', { className: 'recovery-used', textContent: texts.operators.recoveryUsed });
-  #form = new PrintForm([], texts.operators.makeRecovery, () => this.#make());
+  #form = printForm([], texts.operators.makeRecovery, () => this.#make());
   #result = new PrintPanel();
 
   /** @param {Model} model */

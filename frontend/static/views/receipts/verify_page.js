@@ -4,11 +4,13 @@ import { assertRequestError, read } from '../../connection/requests.js';
 import { formatFullTime, formatMoney } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { PROOF_FILE_BYTES, RECEIPT_FILE_BYTES, TEXT_SHOWN } from '../../limits.js';
+import { submitButton } from '../../parts/button.js';
 import { correctionInWords } from '../../parts/correction_words.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FileField } from '../../parts/file_field.js';
-import { statusLine } from '../../parts/form_status.js';
+import { onSubmit } from '../../parts/form.js';
+import { showStatus, statusLine } from '../../parts/form_status.js';
 import { VirtualList } from '../../parts/virtual_list.js';
 import { checkChain, InvalidProof, readProof } from '../../state/proof_chain.js';
 import { readReceipt } from '../../state/receipts.js';
@@ -31,16 +33,10 @@ export class VerifyPage {
   #isFileUnusable = false;
 
   constructor() {
-    const form = element('form', {
-      id: 'verify-form', className: 'proof-form', noValidate: true,
-    },
+    const form = element('form', { id: 'verify-form', className: 'proof-form', noValidate: true },
       this.#file.root, this.#receipt.root, this.#receiptFile.root,
-      element('button', { className: 'button button-primary', textContent: texts.receipts.check }),
-      this.#status);
-    form.addEventListener('submit', (event) => {
-      event.preventDefault();
-      this.#check();
-    });
+      submitButton(texts.receipts.check), this.#status);
+    onSubmit(form, () => this.#check());
     form.addEventListener('input', () => this.#show('', 'none'));
     this.#receiptFile.control.addEventListener('change', () => this.#takeReceipt());
     this.#acts.root.classList.add('proof-acts');
@@ -129,8 +125,7 @@ export class VerifyPage {
   }
 
   #show(words, outcome) {
-    this.#status.dataset.outcome = outcome;
-    setText(this.#status, words);
+    showStatus(this.#status, words, outcome);
     this.#found.hidden = true;
   }
 

@@ -2,7 +2,7 @@
 
 import { read } from '../../connection/requests.js';
 import { formatTime } from '../../format/locale.js';
-import { button } from '../../parts/button.js';
+import { button, submitButton } from '../../parts/button.js';
 import { confirm } from '../../parts/confirmation.js';
 import { select } from '../../parts/controls.js';
 import { element, setData, setText } from '../../parts/element.js';
@@ -10,7 +10,7 @@ import { Field } from '../../parts/field.js';
 import { manualLink } from '../../parts/manual_link.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { texts } from '../../texts/staff_texts.js';
-import { actions, command, isLocked, SetupForm, submitButton } from './setup_form.js';
+import { actions, command, isLocked, SetupForm } from './setup_form.js';
 
 export class AddressPart {
   #watch;

@@ -3,7 +3,7 @@
 import { fetchBackup } from '../../connection/setup.js';
 import { write } from '../../connection/writes.js';
 import { formatFullTime } from '../../format/locale.js';
-import { button } from '../../parts/button.js';
+import { button, submitButton } from '../../parts/button.js';
 import { textInput } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -12,7 +12,7 @@ import { manualLink } from '../../parts/manual_link.js';
 import { saveFile } from '../../parts/save_file.js';
 import { texts } from '../../texts/staff_texts.js';
 import { causeWords } from './causes.js';
-import { actions, command, SetupForm, submitButton } from './setup_form.js';
+import { actions, command, SetupForm } from './setup_form.js';
 
 const FOLDER_OF_PACKAGE = '/var/backups/gavel';
 

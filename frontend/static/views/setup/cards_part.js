@@ -1,12 +1,12 @@
 // The keys for card payments through Stripe.
 
-import { button } from '../../parts/button.js';
+import { button, submitButton } from '../../parts/button.js';
 import { confirm } from '../../parts/confirmation.js';
 import { textInput } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/staff_texts.js';
-import { actions, isLocked, mayChange, SetupForm, submitButton } from './setup_form.js';
+import { actions, isLocked, mayChange, SetupForm } from './setup_form.js';
 
 /** @type {Partial<HTMLInputElement>} */
 const SECRET = { type: 'password', autocomplete: 'new-password' };
@@ -29,7 +29,7 @@ export class CardsPart {
       actions(submitButton(texts.setup.testAndSave), this.#turnOff),
     ], () => this.#save());
     this.#testForm = new SetupForm(watch, [], [
-      actions(element('button', { className: 'button', textContent: texts.setup.testKey })),
+      actions(submitButton(texts.setup.testKey, 'button')),
     ], () => this.#testForm.follow(async () => {
       await this.#testForm.test({ part: 'cards' });
       return texts.paying.testPassed;

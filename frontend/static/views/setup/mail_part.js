@@ -1,12 +1,12 @@
 // The mail server: its state, a test mail, and a form that builds MAIL_URL from separate fields.
 
-import { button } from '../../parts/button.js';
+import { button, submitButton } from '../../parts/button.js';
 import { check, textInput } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/staff_texts.js';
 import { emailProblem } from '../account/sign_in_ways.js';
-import { actions, isFilled, mayChange, SetupForm, submitButton } from './setup_form.js';
+import { actions, isFilled, mayChange, SetupForm } from './setup_form.js';
 
 const PORT_WITH_TLS = 465; // RFC 8314; on other ports the encryption begins after the greeting
 const OF_OAUTH = {
@@ -47,7 +47,7 @@ export class MailPart {
       this.#trusts.root, actions(submitButton(texts.setup.testAndSave), this.#turnOff),
     ], () => this.#check() && this.#save(this.#url));
     this.#testForm = new SetupForm(watch, [], [this.#testTo.root,
-      actions(element('button', { className: 'button', textContent: texts.mails.sendTest })),
+      actions(submitButton(texts.mails.sendTest, 'button')),
     ], () => this.#testSaved());
     this.root = element('div', {}, this.#state, this.#form.root, this.#testForm.root,
       element('div', { className: 'setup-alarms' }, this.#alarms, this.#monitor));

@@ -2,7 +2,7 @@
 // operator has the sheet. The test comes last, because it creates the repository, and no
 // repository must exist whose password is not on paper.
 
-import { button } from '../../parts/button.js';
+import { button, submitButton } from '../../parts/button.js';
 import { confirm } from '../../parts/confirmation.js';
 import { textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
@@ -10,7 +10,7 @@ import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/staff_texts.js';
 import { clearPapers, printPapers } from '../settlement/papers.js';
 import { isEndOfPassword, newPassword, recoverySheet, SHEET_SETTINGS } from './recovery_sheet.js';
-import { actions, SetupForm, submitButton } from './setup_form.js';
+import { actions, SetupForm } from './setup_form.js';
 import { StorageFields } from './storage_fields.js';
 
 export class OffSiteForm {

@@ -5,12 +5,12 @@ import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PageSale } from '../frame/page_sale.js';
 import { cardsOf } from '../printing/cards_page.js';
-import { PrintForm, PrintPanel } from '../printing/print_panel.js';
+import { printForm, PrintPanel } from '../printing/print_panel.js';
 import { SlipLinks } from '../printing/slip_links.js';
 
 export class ReprintPage {
   #model;
-  #form = new PrintForm([], texts.setup.makeSlips, () => this.#make());
+  #form = printForm([], texts.setup.makeSlips, () => this.#make());
   #result = new PrintPanel();
   #links;
   #sale;

@@ -4,6 +4,7 @@
 import { RequestError } from '../../connection/requests.js';
 import { testSettings } from '../../connection/setup.js';
 import { element, setText } from '../../parts/element.js';
+import { onSubmit } from '../../parts/form.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { texts } from '../../texts/staff_texts.js';
 import { language } from '../../texts/texts.js';
@@ -22,18 +23,17 @@ export class SetupForm {
    * @param {SetupWatch} watch
    * @param {(keyof Api.SetupChange)[]} names the settings that the form changes
    * @param {Node[]} content its fields and buttons
-   * @param {() => void} onSubmit
+   * @param {() => void} submit
    */
-  constructor(watch, names, content, onSubmit) {
+  constructor(watch, names, content, submit) {
     this.#watch = watch;
     this.#names = names;
     this.#form = element('form', { className: 'setup-form', noValidate: true }, ...content);
     this.root = element('div', {}, this.#locked, this.#form, statusLine());
     this.#status = new FormStatus(this.root);
-    this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
-      event.preventDefault();
+    onSubmit(this.#form, () => {
       if (!this.#status.busy) this.#status.show('');
-      onSubmit();
+      submit();
       /** @type {HTMLElement | null} */ (this.#form.querySelector('[aria-invalid]'))?.focus();
     });
   }
@@ -94,11 +94,6 @@ export function mayChange(setup) {
 /** @param {...Node} buttons */
 export function actions(...buttons) {
   return element('div', { className: 'setup-actions' }, ...buttons);
-}
-
-/** @param {string} textContent */
-export function submitButton(textContent) {
-  return element('button', { className: 'button button-primary', textContent });
 }
 
 /** @param {string} textContent a command for the server's terminal */

@@ -12,6 +12,7 @@ import { TEXT_SHOWN } from '../../limits.js';
 import { button, check, select } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { onSubmit } from '../../parts/form.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { texts } from '../../texts/staff_texts.js';
 import { problemOf } from '../selling/image_field.js';
@@ -216,10 +217,7 @@ export class ImportForm {
         this.preview();
       } else this.preview();
     });
-    this.root.addEventListener('submit', (/** @type {Event} */ event) => {
-      event.preventDefault();
-      this.#submit();
-    });
+    onSubmit(this.root, () => this.#submit());
   }
 
   /**

@@ -8,6 +8,7 @@ import { updateIdentity } from '../../connection/session.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { ITEMS_POLL_MS, SIGN_IN_PAGE_BYTES } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
+import { onSubmit } from '../../parts/form.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { PressGuard } from '../../parts/press_guard.js';
 import { hashOf, replaceHash } from '../../parts/router.js';
@@ -77,8 +78,7 @@ export class OrderPage {
       if (!this.#status.busy) this.#status.show('');
       this.draw();
     });
-    this.#form.addEventListener('submit', (event) => {
-      event.preventDefault();
+    onSubmit(this.#form, () => {
       if (!this.#status.busy && !this.#isPlacing && !this.#submit.hidden) this.#send();
     });
     this.#content = element('div', { className: 'ticket-stack' },

@@ -5,7 +5,9 @@ import { SaleWatch } from '../../connection/sale_watch.js';
 import { salePath } from '../../connection/writes.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { EVENT_POLL_MS, ITEMS_POLL_MS } from '../../limits.js';
+import { submitButton } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
+import { onSubmit } from '../../parts/form.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { hashOf } from '../../parts/router.js';
@@ -35,8 +37,7 @@ export class TicketPage {
   #heading = element('h2', { className: 'data' });
   #note = element('p', { role: 'status' });
   #buy = element('a', { className: 'button button-primary', textContent: texts.event.buyTickets });
-  #submit = element('button',
-    { className: 'button button-primary', textContent: texts.account.goOn });
+  #submit = submitButton(texts.account.goOn);
   #sheet = new TicketSheet(() => this.#loader.refresh());
   #held;
   #buyer;
@@ -139,8 +140,7 @@ export class TicketPage {
     const form = element('form', { className: 'ticket-stack', noValidate: true },
       ...this.#buyer.nodes, statusLine(), this.#submit);
     const status = new FormStatus(form);
-    form.addEventListener('submit', (event) => {
-      event.preventDefault();
+    onSubmit(form, () => {
       if (!this.#buyer.check()) return;
       const page = hashOf(['sales', this.#saleId, 'ticket']);
       const email = this.#buyer.email.value;
