@@ -2,6 +2,7 @@
 
 import { formatForField, readAmount } from '../format/amounts.js';
 import { formatMoney } from '../format/locale.js';
+import { button } from './button.js';
 import { element } from './element.js';
 import { Field } from './field.js';
 
@@ -42,11 +43,6 @@ export class AmountField extends Field {
 
 // A button for each amount.
 export function choiceButtons(amounts, currency, onChoice) {
-  return amounts.flatMap((amount) => {
-    const button = element('button', {
-      className: 'button', type: 'button', textContent: formatMoney(amount, currency),
-    });
-    button.addEventListener('click', () => onChoice(amount));
-    return [button, ' '];
-  });
+  return amounts.flatMap((amount) => (
+    [button(formatMoney(amount, currency), () => onChoice(amount)), ' ']));
 }

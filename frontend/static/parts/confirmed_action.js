@@ -1,6 +1,7 @@
 // A button for an action that cannot be undone. It asks for confirmation, in a dialog that names
 // the auction and shows the current result of the action.
 
+import { button } from './button.js';
 import { confirm } from './confirmation.js';
 import { element, setText } from './element.js';
 import { followRequest, statusLine } from './form_status.js';
@@ -12,7 +13,7 @@ export class ConfirmedAction {
   #busyWords;
   #perform;
   #name = element('strong', { className: 'data' });
-  #outcome = element('p');
+  #outcome = element('p', { ariaLive: 'polite' });
   #question = element('div', { className: 'question' });
   #button;
   #status = statusLine();
@@ -25,15 +26,11 @@ export class ConfirmedAction {
     this.#title = title;
     this.#busyWords = busyWords;
     this.#perform = perform;
-    this.#button = element('button', {
-      className: `button ${danger ? 'button-quiet' : ''}`, type: 'button', textContent: action,
-    });
-    this.#outcome.setAttribute('aria-live', 'polite');
+    this.#button = button(action, () => this.#press(), danger ? 'button button-quiet' : 'button');
     this.#question.append(
       element('p', {}, this.#name), this.#outcome, element('p', { textContent: warning }),
       ...fields);
     this.root = element('div', { className: 'confirmed-action' }, this.#button, this.#status);
-    this.#button.addEventListener('click', () => this.#press());
   }
 
   // outcome: the result of the action, in a sentence.

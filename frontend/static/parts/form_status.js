@@ -9,9 +9,7 @@ import { fieldSentAs } from './field.js';
 
 // The line that FormStatus writes to. Screen readers read its changes.
 export function statusLine() {
-  const line = element('p', { className: 'form-status' });
-  line.setAttribute('role', 'status');
-  return line;
+  return element('p', { className: 'form-status', role: 'status' });
 }
 
 // The form contains a statusLine().

@@ -10,10 +10,9 @@ export function qrCode(rows, label) {
   const size = rows.length + 2 * MARGIN;
   const dark = rows.flatMap((row, y) => [...row.matchAll(/1+/g)].map(({ index, 0: { length } }) => (
     `M${index + MARGIN} ${y + MARGIN}h${length}v1h-${length}z`)));
-  const svg = svgElement('svg', {
+  return svgElement('svg', {
     class: 'qr-code', viewBox: `0 0 ${size} ${size}`, role: 'img', 'shape-rendering': 'crispEdges',
+    'aria-label': label,
   }, svgElement('rect', { width: size, height: size, fill: '#fff' }),
   svgElement('path', { d: dark.join(''), fill: '#000' }));
-  svg.setAttribute('aria-label', label);
-  return svg;
 }

@@ -11,12 +11,11 @@ export class Table {
   // columns: { name, isNumber, isHeader }; a cell of the header column names its row.
   constructor(label, columns, className = '') {
     this.#columns = columns;
-    this.root = element('table', { className: `table ${className}` },
+    this.root = element('table', { className: `table ${className}`, ariaLabel: label },
       element('thead', {}, element('tr', {}, ...columns.map(({ name, isNumber = false }) => (
         element('th', {
           scope: 'col', className: isNumber ? 'number' : '', textContent: name,
         }))))), this.#body);
-    this.root.setAttribute('aria-label', label);
   }
 
   // key: identifies the row from one show() to the next.

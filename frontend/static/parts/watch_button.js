@@ -7,13 +7,12 @@ import { element, setData, setText } from './element.js';
 export class WatchButton {
   #id = null;
   #model;
-  #heart = element('span');
+  #heart = element('span', { ariaHidden: 'true' });
   #words = element('span', { className: 'visually-hidden' });
 
   // model: watchList and standings.
   constructor(model) {
     this.#model = model;
-    this.#heart.setAttribute('aria-hidden', 'true');
     this.root = element('button', { className: 'watch', type: 'button' }, this.#heart, this.#words);
     this.root.addEventListener('click', () => model.watchList.toggle(this.#id));
   }

@@ -38,12 +38,12 @@ export class ConsolePage {
   #guard = new LeaveGuard(() => this.#queue.running.length + this.#queue.held.length);
   #board = new LotBoard('8rem');
   #flags = new StaffFlags();
-  #guide = element('p', { className: 'live-guide data' });
-  #halt = element('div', { className: 'live-halt' });
+  #guide = element('p', { className: 'live-guide data', role: 'status' });
+  #halt = element('div', { className: 'live-halt', role: 'alert' });
   #drawnHalt = '';
   #sending = element('p', { className: 'live-sending label data' });
   #links = element('p', { className: 'live-links' });
-  #acts = element('ol', { className: 'live-list live-acts' });
+  #acts = element('ol', { className: 'live-list live-acts', ariaLabel: texts.clerk.acts });
   #coming = new LotList(texts.clerk.coming,
     (lot) => element('span', { className: 'data', textContent: titleOf(lot) }));
   #unnamed = new LotList(texts.clerk.unnamed,
@@ -65,9 +65,6 @@ export class ConsolePage {
     };
     this.#queue = new CommandQueue((command, lot) => clerk.perform(command, lot), onChange);
     this.#keyboard = new Keyboard(this.#queue, this.#block, this.#paddles, onChange);
-    this.#guide.setAttribute('role', 'status');
-    this.#halt.setAttribute('role', 'alert');
-    this.#acts.setAttribute('aria-label', texts.clerk.acts);
     /** @type {HTMLElement} */
     this.root = element('div', { className: 'view live-console' },
       element('div', { className: 'live-main' },

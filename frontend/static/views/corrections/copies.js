@@ -116,13 +116,10 @@ export class CopiesDialog {
    */
   #button(bid, name, isOffer) {
     const words = isOffer ? texts.copies.offer : texts.copies.sell;
-    const node = button(words, () => {
+    return button(words, () => {
       const price = this.#readPrice(bid.amount);
       if (price !== undefined) this.#copy(async () => bid.bidder, price, isOffer);
-    });
-    node.name = `${words} ${bid.bidder}`;
-    node.setAttribute('aria-label', `${words}: ${name}`);
-    return node;
+    }, 'button', { name: `${words} ${bid.bidder}`, ariaLabel: `${words}: ${name}` });
   }
 
   /**

@@ -145,8 +145,7 @@ export class PartyCard {
    * @param {string} name
    */
   #undoButton(group, name) {
-    const undo = button(texts.desk.undo, () => this.#listener.undo(group), 'link-button');
-    undo.setAttribute('aria-label', `${texts.desk.undo}: ${name}`);
-    return undo;
+    return button(texts.desk.undo, () => this.#listener.undo(group), 'link-button',
+      { ariaLabel: `${texts.desk.undo}: ${name}` });
   }
 }

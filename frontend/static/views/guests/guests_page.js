@@ -6,6 +6,7 @@ import { mailsTickets } from '../../connection/ticket_mails.js';
 import { formatWhole } from '../../format/locale.js';
 import { GUEST_HINT_DELAY_MS, GUESTS_SHOWN, PEOPLE_UPDATE_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
+import { textInput } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
@@ -35,8 +36,7 @@ export class GuestsPage {
   #waiting;
   #links;
   #status;
-  #search = new Field(texts.guests.search,
-    element('input', { type: 'search', name: 'search', autocomplete: 'off' }));
+  #search = new Field(texts.guests.search, textInput('search', { type: 'search' }));
   #counts = element('p', { className: 'table-status' });
   #approvals = element('div');
   #slips = new PrintPanel();

@@ -5,6 +5,7 @@ import { assertRequestError } from '../../connection/requests.js';
 import { CSV_BEGIN, csvLine } from '../../format/csv.js';
 import { formatWhole } from '../../format/locale.js';
 import { HISTORY_EXPORT_MAX } from '../../limits.js';
+import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { saveFile } from '../../parts/save_file.js';
 import { readEvent } from '../../state/auction.js';
@@ -38,10 +39,9 @@ export class HistoryExport {
   #store;
   #filter;
   #passing;
-  #status = element('span', { className: 'export-status' });
-  #stop = element('button', {
-    className: 'button button-quiet', type: 'button', textContent: texts.history.stop, hidden: true,
-  });
+  #status = element('span', { className: 'export-status', role: 'status' });
+  #stop = button(texts.history.stop, () => { this.#stopped = true; }, 'button button-quiet',
+    { hidden: true });
   #stopped = false;
   #running = false;
 
@@ -50,18 +50,10 @@ export class HistoryExport {
     this.#store = store;
     this.#filter = filter;
     this.#passing = passing;
-    this.#status.setAttribute('role', 'status');
-    this.#stop.addEventListener('click', () => { this.#stopped = true; });
     this.root = element('div', { className: 'export' },
-      this.#button('csv', texts.history.downloadCsv),
-      this.#button('json', texts.history.downloadJson),
+      button(texts.history.downloadCsv, () => this.#export('csv')),
+      button(texts.history.downloadJson, () => this.#export('json')),
       this.#status, this.#stop);
-  }
-
-  #button(format, textContent) {
-    const button = element('button', { className: 'button', type: 'button', textContent });
-    button.addEventListener('click', () => this.#export(format));
-    return button;
   }
 
   async #export(format) {

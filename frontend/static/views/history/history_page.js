@@ -27,7 +27,7 @@ export class HistoryPage {
   #picker;
   #type = element('select', { name: 'type' }, ...Object.entries(TYPES).map(
     ([value, textContent]) => element('option', { value, textContent })));
-  #status = element('p', { className: 'table-status' });
+  #status = element('p', { className: 'table-status', role: 'status' });
   #table = new Table(texts.history.title, [
     { name: texts.history.time }, { name: texts.history.lot }, { name: texts.history.event },
   ], 'history-table');
@@ -48,7 +48,6 @@ export class HistoryPage {
     this.#picker = new AuctionPicker(store, {
       label: texts.history.lot, hint: texts.history.lotHint,
     });
-    this.#status.setAttribute('role', 'status');
     const filters = element('form', { className: 'filters', noValidate: true },
       this.#picker.root, new Field(texts.history.type, this.#type).root);
     filters.addEventListener('change', () => this.#ask());

@@ -5,6 +5,8 @@ import { readAudit } from '../../connection/reads.js';
 import { formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { AUDIT_ROWS, AUDIT_ROWS_SEARCHED, TEXT_SHOWN } from '../../limits.js';
+import { button } from '../../parts/button.js';
+import { select, textInput } from '../../parts/controls.js';
 import { element, setText, timeElement } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { onSubmit } from '../../parts/form.js';
@@ -86,21 +88,16 @@ const ACTIONS = [
 
 export class AuditPage {
   #requestDraw;
-  #account = new Field(texts.operators.account, element('input', {
-    name: 'account', inputMode: 'numeric', autocomplete: 'off',
-  }), texts.operators.accountHint);
-  #kind = new Field(texts.operators.show, element('select', { name: 'kind' },
-    ...Object.entries(KINDS).map(
-      ([value, textContent]) => element('option', { value, textContent }))));
-  #status = element('p', { className: 'table-status' });
+  #account = new Field(texts.operators.account, textInput('account', { inputMode: 'numeric' }),
+    texts.operators.accountHint);
+  #kind = new Field(texts.operators.show, select('kind', KINDS));
+  #status = element('p', { className: 'table-status', role: 'status' });
   #table = new Table(texts.operators.audit, [
     { name: texts.operators.time }, { name: texts.operators.account },
     { name: texts.operators.action, isHeader: true }, { name: texts.operators.answer },
     { name: texts.operators.address },
   ]);
-  #older = element('button', {
-    className: 'button', type: 'button', textContent: texts.operators.older,
-  });
+  #older = button(texts.operators.older, () => this.#loader.follow());
   #rows = [];
   #next = null;
   #round = 0;
@@ -109,12 +106,10 @@ export class AuditPage {
 
   constructor({ identity }, requestDraw) {
     this.#requestDraw = requestDraw;
-    this.#status.setAttribute('role', 'status');
     const filters = element('form', { className: 'filters', noValidate: true },
       this.#account.root, this.#kind.root);
     filters.addEventListener('change', () => this.#filter());
     onSubmit(filters, () => this.#filter());
-    this.#older.addEventListener('click', () => this.#loader.follow());
     this.root = element('div', { className: 'view sheet' }, filters, this.#status,
       this.#table.root, element('div', { className: 'table-end' }, this.#older));
   }

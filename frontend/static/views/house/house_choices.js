@@ -1,6 +1,6 @@
 // The optional fields of the house's profile: time zone, language, names, and the staff's sign-in.
 
-import { element } from '../../parts/element.js';
+import { select } from '../../parts/controls.js';
 import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/staff_texts.js';
 import { LANGUAGES } from '../../texts/texts.js';
@@ -55,8 +55,7 @@ export class HouseChoices {
  * @returns {Field<HTMLSelectElement>}
  */
 function choice(name, label, hint, options) {
-  return new Field(label, element('select', { name },
-    ...Object.entries(options).map(([value, words]) => new Option(words, value))), hint);
+  return new Field(label, select(name, options), hint);
 }
 
 function ownZone() {

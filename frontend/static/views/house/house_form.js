@@ -6,6 +6,7 @@ import { write } from '../../connection/writes.js';
 import { bytesOf } from '../../format/text.js';
 import { HOUSE_NAME_BYTES, HOUSE_TEXT_BYTES, PRIVACY_NOTICE_BYTES } from '../../limits.js';
 import { submitButton } from '../../parts/button.js';
+import { textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { onSubmit } from '../../parts/form.js';
@@ -20,10 +21,9 @@ import { UnsavedChanges } from '../frame/unsaved_changes.js';
 
 export class HouseForm {
   #house;
-  #name = new Field(texts.room.name, element('input', { name: 'name', autocomplete: 'off' }));
-  #currency = new Field(texts.selling.currency, element('input', {
-    name: 'currency', autocomplete: 'off', maxLength: 3,
-  }), texts.selling.currencyHint);
+  #name = new Field(texts.room.name, textInput('name'));
+  #currency = new Field(texts.selling.currency, textInput('currency', { maxLength: 3 }),
+    texts.selling.currencyHint);
   #accent = new Field(texts.room.accent, element('input', { type: 'color', name: 'accent' }),
     texts.room.accentHint);
   #logo = new PictureField(texts.room.logo, 'logo');

@@ -35,12 +35,11 @@ export class LotBoard {
   #asking = element('div', {}, element('dt', { textContent: texts.live.ask }), this.#ask);
   #leader = element('p', { className: 'live-leader data' });
   #units = element('p', { className: 'live-units' });
-  #call = element('p', { className: 'live-call' });
+  #call = element('p', { className: 'live-call', role: 'status' });
 
   /** @param {string} sizes the width of the picture */
   constructor(sizes) {
     this.#image = new LotImage({ sizes, isFirst: true, isInList: true });
-    this.#call.setAttribute('role', 'status');
     this.root = element('section', { className: 'live-board', hidden: true }, this.#image.root,
       element('div', { className: 'live-title' }, this.#number, this.#name, this.#facts),
       element('div', { className: 'live-state' },

@@ -32,7 +32,7 @@ export class PhonePage {
   #heading = element('h2', { className: 'data', textContent: this.title });
   #board = new LotBoard('12rem');
   #empty = element('p', { className: 'empty' });
-  #standing = element('p', { className: 'standing' });
+  #standing = element('p', { className: 'standing', role: 'status' });
   #waiting = element('p', { className: 'note', textContent: texts.live.waiting, hidden: true });
   #details = element('a', { textContent: texts.live.details });
   #catalogue = element('a', { textContent: texts.live.catalogue });
@@ -49,7 +49,6 @@ export class PhonePage {
     this.#pulse = new Pulse(model);
     this.#button = new AskButton(model);
     this.#cardLink = new CardLink(model.identity);
-    this.#standing.setAttribute('role', 'status');
     this.root = element('div', { className: 'view live-phone' },
       element('div', { className: 'live-main' },
         element('div', { className: 'live-head' }, this.#heading, this.#pulse.root),

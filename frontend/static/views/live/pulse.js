@@ -12,12 +12,11 @@ export class Pulse {
   /** @type {number | null} since when the stream pings quickly */
   #since = null;
   #patience = LIVE_RECONNECT_MS;
-  root = element('p', { className: 'live-pulse' });
+  root = element('p', { className: 'live-pulse', role: 'status' });
 
   /** @param {Model} model */
   constructor(model) {
     this.#model = model;
-    this.root.setAttribute('role', 'status');
   }
 
   get isLost() { return this.root.dataset.state === 'lost'; }

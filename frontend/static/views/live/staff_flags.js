@@ -11,7 +11,7 @@ import { texts } from '../../texts/staff_texts.js';
 
 export class StaffFlags {
   #reserve = element('p', { className: 'live-reserve' });
-  #news = element('p', { className: 'live-news data' });
+  #news = element('p', { className: 'live-news data', role: 'status' });
   /** @type {LiveLot | null} */
   #lot = null;
   #bidAt = -Infinity;
@@ -24,10 +24,6 @@ export class StaffFlags {
   /** @type {Api.LateBid['late_bid']} */
   #late = null;
   root = element('div', { className: 'live-flags' }, this.#reserve, this.#news);
-
-  constructor() {
-    this.#news.setAttribute('role', 'status');
-  }
 
   /** @param {LiveLot | null} lot null also ends the requests */
   draw(lot) {

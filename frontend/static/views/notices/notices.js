@@ -4,6 +4,7 @@
 import { showThroughWorker } from '../../connection/push.js';
 import { shortened } from '../../format/text.js';
 import { NOTICE_MS, NOTICES_SHOWN, NOTIFICATION_MS } from '../../limits.js';
+import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
 import { texts } from '../../texts/texts.js';
@@ -99,9 +100,8 @@ export class Notice {
 
   constructor(kind, { id, name, href = hashOf(['auctions', id]) }, words, onClose) {
     this.#onClose = onClose;
-    const dismiss = element('button', { className: 'notice-dismiss', type: 'button' }, '×');
-    dismiss.setAttribute('aria-label', texts.notices.dismiss);
-    dismiss.addEventListener('click', () => this.close());
+    const dismiss = button('×', () => this.close(), 'notice-dismiss',
+      { ariaLabel: texts.notices.dismiss });
     const link = element('a', {
       className: 'data', href, textContent: shortened(name, NAME_SHOWN),
     });

@@ -92,14 +92,9 @@ export class OrderList {
   #rowOf(sale, order) {
     const [name, sum] = [this.#nameOf(order), sumWords(order, sale.currency)];
     /** @type {(words: string, ask: typeof askToVoid) => HTMLElement} */
-    const action = (words, ask) => {
-      const node = button(words, async () => {
-        if (await ask(sale.id, order, `${name}: ${sum}`) !== null) this.#onGone(sale.id, order);
-      }, 'link-button');
-      node.name = `${words}-${order.id}`;
-      node.setAttribute('aria-label', `${words}: ${name}, ${sum}`);
-      return node;
-    };
+    const action = (words, ask) => button(words, async () => {
+      if (await ask(sale.id, order, `${name}: ${sum}`) !== null) this.#onGone(sale.id, order);
+    }, 'link-button', { name: `${words}-${order.id}`, ariaLabel: `${words}: ${name}, ${sum}` });
     return element('li', {}, dataText(name), element('b', {}, sum),
       element('span', { className: 'item-actions' },
         order.bidder === null ? action(texts.orders.assign, askToAssign) : '',

@@ -73,12 +73,8 @@ export class SaleItemsPage {
     const { id, name, price, count, stock, total, goal, seats = 1 } = item;
     const money = (/** @type {number} */ amount) => formatMoney(amount, sale.currency);
     /** @type {(words: string, ask: () => Promise<unknown>) => HTMLElement} */
-    const action = (words, ask) => {
-      const node = button(words, () => this.#change(ask), 'link-button');
-      node.name = `${words}-${id}`;
-      node.setAttribute('aria-label', `${words}: ${name}`);
-      return node;
-    };
+    const action = (words, ask) => button(words, () => this.#change(ask), 'link-button',
+      { name: `${words}-${id}`, ariaLabel: `${words}: ${name}` });
     const href = saleHash(sale.id, 'orders', { item: id });
     return this.#table.row(id, [
       element('a', { className: 'data', href, textContent: name }),

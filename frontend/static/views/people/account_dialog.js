@@ -3,7 +3,9 @@
 import { updateIdentity } from '../../connection/session.js';
 import { write } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
+import { button, submitButton } from '../../parts/button.js';
 import { confirm, opened } from '../../parts/confirmation.js';
+import { textInput } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { onSubmit } from '../../parts/form.js';
@@ -42,7 +44,7 @@ class AccountDialog {
   #savedRole;
   #status;
   #link = element('div', { className: 'new-link', hidden: true });
-  #suspend = button('');
+  #suspend;
 
   constructor(account, identity, accounts) {
     const { number, name, role, state, limit } = account;
@@ -52,17 +54,15 @@ class AccountDialog {
     this.#others = accounts.filter((one) => one.number !== number && one.state !== 'deleted');
     this.#path = `api/accounts/${number}`;
     this.#savedName = name ?? '';
-    this.#name = new Field(texts.operators.name, element('input', {
-      name: 'name', maxLength: 255, autocomplete: 'off', value: this.#savedName,
-    }));
+    this.#name = new Field(texts.operators.name,
+      textInput('name', { maxLength: 255, value: this.#savedName }));
     this.#name.root.hidden = state === 'deleted' || this.#isMerged;
     this.#number = number;
     this.#email = new EmailFields(identity, account);
     this.#email.root.hidden = role !== 'bidder' || state === 'deleted' || this.#isMerged;
     this.#savedPaddle = ownPaddleOf(account) ?? '';
-    this.#paddle = new Field(texts.invoice.paddle, element('input', {
-      name: 'paddle', autocomplete: 'off', value: this.#savedPaddle,
-    }), texts.operators.paddleHint);
+    this.#paddle = new Field(texts.invoice.paddle,
+      textInput('paddle', { value: this.#savedPaddle }), texts.operators.paddleHint);
     this.#paddle.root.hidden = state === 'deleted'
       || (inSale.paddle !== account.paddle && !this.#isMerged);
     this.#limit = new LimitField(limit === null ? '' : formatForField(limit));
@@ -79,21 +79,20 @@ class AccountDialog {
       className: 'note', textContent: texts.operators.inAuditLog({ number: `#${number}` }),
       hidden: !identity.isOperator || title.textContent.endsWith(`#${number}`),
     });
-    const newLink = button(texts.operators.newLink);
-    const signOut = button(texts.account.signOut);
-    const remove = button(texts.operators.remove);
+    const newLink = quietButton(texts.operators.newLink, () => this.#makeLink(number));
+    const signOut = quietButton(texts.account.signOut, () => this.#signOut(title.textContent));
+    const remove = quietButton(texts.operators.remove, () => this.#remove(title.textContent));
     remove.hidden = !identity.isOperator;
-    const merge = button(texts.operators.merge);
-    merge.hidden = !mayMerge(account, identity);
-    const close = element('button', {
-      className: 'button', type: 'button', textContent: texts.operators.closeDialog,
+    const merge = quietButton(texts.operators.merge, async () => {
+      if (await askToMerge(inSale, accounts, identity)) this.root.close();
     });
-    const line = statusLine();
+    merge.hidden = !mayMerge(account, identity);
+    this.#suspend = quietButton('', () => this.#switchState(account, title.textContent));
+    const close = button(texts.operators.closeDialog, () => this.root.close());
     const form = element('form', { noValidate: true }, title, this.#name.root, this.#email.root,
       element('div', { className: 'field-pair' }, this.#paddle.root, this.#role.root),
-      this.#limit.root, line, this.#link,
-      element('div', { className: 'dialog-actions' }, close,
-        element('button', { className: 'button button-primary', textContent: texts.account.save })),
+      this.#limit.root, statusLine(), this.#link,
+      element('div', { className: 'dialog-actions' }, close, submitButton(texts.account.save)),
       element('div', {
         className: 'account-actions', hidden: state === 'deleted' || this.#isMerged,
       }, newLink, signOut, merge, this.#suspend, remove), inLog);
@@ -101,25 +100,18 @@ class AccountDialog {
     this.root.setAttribute('aria-labelledby', title.id);
     this.#status = new FormStatus(form);
     this.#setState(state);
-
-    close.addEventListener('click', () => this.root.close());
-    newLink.addEventListener('click', () => this.#makeLink(number));
-    this.#suspend.addEventListener('click', () => {
-      const bidders = [number, ...account.merged ?? []].map((one) => `#${one}`);
-      const next = this.#state === 'active' ? 'suspended' : 'active';
-      this.#status.follow(async (onRetry) => {
-        await write('PATCH', this.#path, { state: next }, onRetry);
-        this.#setState(next);
-        return next === 'suspended' && identity.isOperator
-          ? offerToVoidBids(bidders, title.textContent) : null;
-      }, (voided) => voided ?? texts.account.saved);
-    });
-    merge.addEventListener('click', async () => {
-      if (await askToMerge(inSale, accounts, identity)) this.root.close();
-    });
-    signOut.addEventListener('click', () => this.#signOut(title.textContent));
-    remove.addEventListener('click', () => this.#remove(title.textContent));
     onSubmit(form, () => this.#save());
+  }
+
+  #switchState({ number, merged }, name) {
+    const bidders = [number, ...merged ?? []].map((one) => `#${one}`);
+    const next = this.#state === 'active' ? 'suspended' : 'active';
+    this.#status.follow(async (onRetry) => {
+      await write('PATCH', this.#path, { state: next }, onRetry);
+      this.#setState(next);
+      return next === 'suspended' && this.#identity.isOperator
+        ? offerToVoidBids(bidders, name) : null;
+    }, (voided) => voided ?? texts.account.saved);
   }
 
   // A field is sent only after a change, since somebody else may have written it meanwhile.
@@ -197,6 +189,6 @@ class AccountDialog {
   }
 }
 
-function button(textContent) {
-  return element('button', { className: 'button button-quiet', type: 'button', textContent });
+function quietButton(words, onClick) {
+  return button(words, onClick, 'button button-quiet');
 }

@@ -7,6 +7,7 @@ import { formatMoney, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { PEOPLE_SHOWN, PEOPLE_UPDATE_MS, TEXT_SHOWN } from '../../limits.js';
 import { button } from '../../parts/button.js';
+import { textInput } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { saleNameOf } from '../../parts/sale_words.js';
@@ -24,10 +25,9 @@ export class PeoplePage {
   #identity;
   #house;
   #sale;
-  #search = new Field(texts.operators.search, element('input', {
-    type: 'search', name: 'search', autocomplete: 'off',
-  }), texts.operators.searchHint);
-  #status = element('p', { className: 'table-status' });
+  #search = new Field(texts.operators.search, textInput('search', { type: 'search' }),
+    texts.operators.searchHint);
+  #status = element('p', { className: 'table-status', role: 'status' });
   #table = new Table(texts.operators.people, [
     { name: texts.operators.name, isHeader: true }, { name: texts.account.role },
     { name: texts.invoice.paddle }, { name: texts.account.email },
@@ -54,7 +54,6 @@ export class PeoplePage {
       this.#loader.stop();
       this.#show([], []);
     });
-    this.#status.setAttribute('role', 'status');
     this.#search.control.addEventListener('input', () => this.#drawRows());
     this.root = element('div', { className: 'view sheet' }, this.#waiting.root,
       element('div', { className: 'filters' }, this.#search.root), this.#status, this.#table.root,
@@ -133,13 +132,9 @@ export class PeoplePage {
     const unnamed = account.state === 'deleted' ? labelOf : guestWords;
     const textContent = account.name ? shortened(account.name, TEXT_SHOWN) : unnamed(account);
     if (!this.#identity.mayManage(account)) return dataText(textContent);
-    const open = element('button', {
-      className: 'link-button data', type: 'button', name: `account-${account.number}`, textContent,
-    });
-    open.onclick = async () => {
+    return button(textContent, async () => {
       await changeAccount(this.#accounts.get(account.number), this.#identity, this.#people);
       await this.#loader.refresh();
-    };
-    return open;
+    }, 'link-button data', { name: `account-${account.number}` });
   }
 }

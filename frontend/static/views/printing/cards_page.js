@@ -7,6 +7,7 @@ import { daysAfter } from '../../format/dates.js';
 import { formatWhole, locale } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { CARD_DAYS, CARDS_AT_ONCE, SALE_NAME_SHOWN } from '../../limits.js';
+import { textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { qrCode } from '../../parts/qr_code.js';
@@ -19,12 +20,10 @@ import { SlipLinks } from './slip_links.js';
 
 export class CardsPage {
   #model;
-  #count = new Field(texts.operators.cardsCount, element('input', {
-    name: 'count', inputMode: 'numeric', autocomplete: 'off', value: '100',
-  }));
-  #first = new Field(texts.operators.firstPaddle, element('input', {
-    name: 'paddle', inputMode: 'numeric', autocomplete: 'off',
-  }), texts.operators.paddleHint);
+  #count = new Field(texts.operators.cardsCount,
+    textInput('count', { inputMode: 'numeric', value: '100' }));
+  #first = new Field(texts.operators.firstPaddle, textInput('paddle', { inputMode: 'numeric' }),
+    texts.operators.paddleHint);
   #limit;
   #sale;
   #form;
@@ -125,11 +124,10 @@ export function cardsOf(accounts, model, sale) {
   const lastDay = new Date(daysAfter(model.clock.now(), CARD_DAYS - 1) * 1_000)
     .toLocaleDateString(locale(), { dateStyle: 'medium' });
   const wordsOf = ({ name }) => (name ? texts.operators.namedCardText : texts.operators.cardText);
-  const cards = element('ol', { className: 'cards' }, ...accounts.map((account) => card(account,
-    `${withLimit(wordsOf(account), account.limit, model)} ${
-      texts.operators.cardUntil({ day: lastDay })}`, houseLine(model, sale))));
-  cards.setAttribute('aria-label', texts.operators.cards);
-  return cards;
+  return element('ol', { className: 'cards', ariaLabel: texts.operators.cards },
+    ...accounts.map((account) => card(account,
+      `${withLimit(wordsOf(account), account.limit, model)} ${
+        texts.operators.cardUntil({ day: lastDay })}`, houseLine(model, sale))));
 }
 
 function card({ number, paddle, link, qr, name }, textContent, head) {

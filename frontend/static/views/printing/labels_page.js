@@ -3,6 +3,7 @@
 
 import { readCodes, readSale } from '../../connection/reads.js';
 import { CODES_A_REQUEST, LABELS_AT_ONCE } from '../../limits.js';
+import { select, textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { finderByNumber } from '../../parts/lot_entries.js';
@@ -19,13 +20,11 @@ const PAPERS = { labels: label, sheets: bidSheet, displays: displaySheet };
 export class LabelsPage {
   #model;
   #sale;
-  #kind = new Field(texts.room.print, element('select', { name: 'kind' },
-    element('option', { value: 'labels', textContent: texts.room.labels }),
-    element('option', { value: 'sheets', textContent: texts.room.sheets }),
-    element('option', { value: 'displays', textContent: texts.room.displays }),
-    element('option', { value: 'catalogue', textContent: texts.room.catalogue })));
-  #lots = new Field(texts.room.lots, element('input', { name: 'lots', autocomplete: 'off' }),
-    texts.room.lotsHint);
+  #kind = new Field(texts.room.print, select('kind', {
+    labels: texts.room.labels, sheets: texts.room.sheets, displays: texts.room.displays,
+    catalogue: texts.room.catalogue,
+  }));
+  #lots = new Field(texts.room.lots, textInput('lots'), texts.room.lotsHint);
   #form;
   #result = new PrintPanel(texts.room.printHint);
 

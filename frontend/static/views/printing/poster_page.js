@@ -3,6 +3,7 @@
 import { write } from '../../connection/writes.js';
 import { formatSpan, formatTime, formatWhole } from '../../format/locale.js';
 import { GUESTS_OF_POSTER, POSTER_SECONDS } from '../../limits.js';
+import { textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { qrCode } from '../../parts/qr_code.js';
@@ -17,9 +18,8 @@ import { houseLine, printForm, PrintPanel, withLimit } from './print_panel.js';
 
 export class PosterPage {
   #model;
-  #guests = new Field(texts.operators.guests, element('input', {
-    name: 'guests', inputMode: 'numeric', autocomplete: 'off', value: '100',
-  }));
+  #guests = new Field(texts.operators.guests,
+    textInput('guests', { inputMode: 'numeric', value: '100' }));
   #limit;
   #sale;
   #time = new Field(texts.operators.worksFor, element('select', { name: 'time' },

@@ -9,6 +9,7 @@ import { auctionPath } from '../../connection/writes.js';
 import { formatPrice, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { OWN_BIDS_SHOWN, TEXT_SHOWN } from '../../limits.js';
+import { button } from '../../parts/button.js';
 import { element, setData, setText, timeElement } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
 import { saveFile } from '../../parts/save_file.js';
@@ -26,13 +27,14 @@ export class BidReceipts {
   #ownBids;
   #auctionId = null; // if set, only bids on this auction are shown
   #shown = OWN_BIDS_SHOWN;
-  #status = element('p', { className: 'table-status' });
+  #status = element('p', { className: 'table-status', role: 'status' });
   #all = element('a', {
     className: 'all-events', href: '#/mine/bids', textContent: texts.receipts.allLots,
   });
-  #list = element('ol', { className: 'own-bids' });
-  #more = element('button', {
-    className: 'button', type: 'button', textContent: texts.receipts.earlier,
+  #list = element('ol', { className: 'own-bids', ariaLabel: texts.receipts.title });
+  #more = button(texts.receipts.earlier, () => {
+    this.#shown += OWN_BIDS_SHOWN;
+    this.#requestDraw();
   });
   #drawn = '';
   #trouble = '';
@@ -44,12 +46,6 @@ export class BidReceipts {
     this.#model = model;
     this.#ownBids = ownBidsOf(model);
     this.#requestDraw = requestDraw;
-    this.#status.setAttribute('role', 'status');
-    this.#list.setAttribute('aria-label', texts.receipts.title);
-    this.#more.addEventListener('click', () => {
-      this.#shown += OWN_BIDS_SHOWN;
-      requestDraw();
-    });
     model.identity.listen((renamed) => { if (renamed) this.#loader.invalidate(); });
     this.root = element('details', { className: 'bid-receipts' },
       element('summary', { textContent: texts.mine.bids }),
@@ -197,13 +193,14 @@ function rowOf(entry, save) {
   setData(badge, 'standing', standing ?? '');
   const files = element('div', { className: 'own-bid-files' });
   if (header !== undefined || entry.isSignable) {
-    files.append(receiptButton({ ...entry, name, words }, save));
+    files.append(button(texts.receipts.receipt, () => save({ ...entry, name, words }),
+      'link-button', { ariaLabel: texts.receipts.receiptOf({ bid: words, lot: name }) }));
   }
   if (hasProof) {
-    files.append(named(element('a', {
+    files.append(element('a', {
       href: `${auctionPath(id)}/proof`, download: `proof-${id}.jsonl`,
-      textContent: texts.receipts.proof,
-    }), texts.receipts.proofOf({ lot: name })));
+      textContent: texts.receipts.proof, ariaLabel: texts.receipts.proofOf({ lot: name }),
+    }));
   }
   return element('li', { className: 'own-bid' },
     element('div', { className: 'own-bid-what' },
@@ -214,18 +211,4 @@ function rowOf(entry, save) {
     files,
     entry.isDenied
       ? element('p', { className: 'field-problem', textContent: texts.receipts.denied }) : '');
-}
-
-function receiptButton(entry, save) {
-  const button = element('button', {
-    className: 'link-button', type: 'button', textContent: texts.receipts.receipt,
-  });
-  button.addEventListener('click', () => save(entry));
-  return named(button, texts.receipts.receiptOf({ bid: entry.words, lot: entry.name }));
-}
-
-// Adds the auction's name for screen readers.
-function named(node, label) {
-  node.setAttribute('aria-label', label);
-  return node;
 }

@@ -11,6 +11,7 @@ import {
   POLL_MS, SCREEN_COLUMNS, SCREEN_CONTROLS_MS, SCREEN_LAST_SECONDS, SCREEN_LOTS,
   SCREEN_PAGE_SECONDS, SCREEN_PAGES, SCREEN_RESULT_SECONDS, SCREEN_SPONSORS_EVERY,
 } from '../../limits.js';
+import { button } from '../../parts/button.js';
 import { element, setData, setText } from '../../parts/element.js';
 import { LotImage } from '../../parts/lot_image.js';
 import { factsOf } from '../../parts/lot_notes.js';
@@ -68,10 +69,7 @@ export class ScreenPage {
     this.#model = model;
     this.#projector = new Projector(model);
     this.#message = new MessageBoard(model, this.#codes);
-    const fullScreen = element('button', {
-      className: 'button', type: 'button', textContent: texts.room.fullScreen,
-    });
-    fullScreen.addEventListener('click', () => this.root.requestFullscreen?.());
+    const fullScreen = button(texts.room.fullScreen, () => this.root.requestFullscreen?.());
     const leave = element('a', {
       className: 'button', href: '#/auctions', textContent: texts.room.leave,
     });

@@ -128,7 +128,7 @@ export class ImportForm {
   #loading = Promise.resolve();
   #isLoaded = false;
   #isHeld = false; // by a question about a column, or a wrong option
-  #problem = element('p', { className: 'field-problem data' });
+  #problem = element('p', { className: 'field-problem data', role: 'alert' });
   #sheet = new Field(texts.importing.sheet, select('sheet', {}));
   #columns = new ColumnPanel((index, field) => {
     this.#assign(index, field);
@@ -152,7 +152,6 @@ export class ImportForm {
   constructor(kind, id = 'import-form') {
     this.#kind = kind;
     this.#table = new RowTable(() => kind.columns);
-    this.#problem.setAttribute('role', 'alert');
     this.#sheet.root.hidden = true;
     this.#consent.root.hidden = true;
     this.#hasNames.root.hidden = true;

@@ -73,16 +73,12 @@ export class RowTable {
     const rows = chosen?.rows ?? all;
     this.root.hidden = this.#rows.length === 0;
     this.#more.hidden = rows.length <= this.#shown;
-    this.#counts.replaceChildren(...groups.map(({ state, rows: { length } }) => {
-      const count = button(`${STATES[state]}: ${formatWhole(length)}`, () => {
+    this.#counts.replaceChildren(...groups.map(({ state, rows: { length } }) => (
+      button(`${STATES[state]}: ${formatWhole(length)}`, () => {
         this.#filter = state === this.#filter ? '' : state;
         this.#draw();
         [...this.#counts.querySelectorAll('button')].find(({ name }) => name === state)?.focus();
-      });
-      count.name = state;
-      count.setAttribute('aria-pressed', String(state === chosen?.state));
-      return count;
-    }));
+      }, 'button', { name: state, ariaPressed: String(state === chosen?.state) }))));
     const head = [
       { name: texts.importing.line },
       ...this.#columns(),

@@ -20,7 +20,7 @@ const ROLES = {
 };
 
 export class ClusterPanel {
-  #leader = element('p', { className: 'summary', id: 'cluster-leader' });
+  #leader = element('p', { className: 'summary', id: 'cluster-leader', role: 'status' });
   #term = element('span', { className: 'summary-note', id: 'cluster-term' });
   #warning = element('p', { className: 'field-problem', id: 'cluster-warning' });
   #table = new Table(texts.operators.nodes, [
@@ -32,7 +32,6 @@ export class ClusterPanel {
   ]);
 
   constructor() {
-    this.#leader.setAttribute('role', 'status');
     this.root = panelWithTable({
       id: 'cluster', title: texts.operators.cluster, summary: [this.#term, this.#leader],
       table: this.#table,

@@ -1,6 +1,7 @@
 // A list that shows its first rows, and the others on request.
 
 import { STATUS_ROWS_SHOWN } from '../../limits.js';
+import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
 
@@ -13,14 +14,10 @@ export class ShortList {
   #rows = new Map();
   #isLong = false;
   #list = element('ul', { className: 'short-list' });
-  #more = element('button', {
-    type: 'button',
-    className: 'link-button',
-    onclick: () => {
-      this.#isLong = !this.#isLong;
-      this.show(this.#items);
-    },
-  });
+  #more = button('', () => {
+    this.#isLong = !this.#isLong;
+    this.show(this.#items);
+  }, 'link-button');
   root = element('div', {}, this.#list, this.#more);
 
   /** @param {(item: Item) => HTMLElement} rowOf */

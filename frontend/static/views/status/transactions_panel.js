@@ -22,12 +22,11 @@ const KIND_WORDS = { create: texts.operators.create, close: texts.operators.clos
 const VOTES = { commit: texts.operators.yes, abort: texts.operators.no };
 
 export class TransactionsPanel {
-  #summary = element('p', { className: 'summary' });
+  #summary = element('p', { className: 'summary', role: 'status' });
   #list = new ShortList((transaction) => this.#row(transaction));
   #opened = new Set();
 
   constructor() {
-    this.#summary.setAttribute('role', 'status');
     const title = texts.operators.transactions;
     this.root = element('section', { id: 'transactions', ariaLabel: title, hidden: true },
       element('div', { className: 'panel-head' },

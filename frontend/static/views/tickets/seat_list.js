@@ -29,9 +29,8 @@ export class SeatList {
   draw(sale, seats) {
     this.#rows.show(seats.map((seat, i) => {
       const action = seat.name ? texts.room.edit : texts.tickets.add;
-      const edit = button(action, () => this.#edit(sale, seat), 'text-button');
-      edit.name = 'edit';
-      edit.setAttribute('aria-label', texts.tickets.ofSeat({ action, number: i + 1 }));
+      const edit = button(action, () => this.#edit(sale, seat), 'text-button',
+        { name: 'edit', ariaLabel: texts.tickets.ofSeat({ action, number: i + 1 }) });
       const facts = [seat.item_name, seat.answer,
         seat.state === 'unpaid' && texts.mine.toPay, seat.arrived && texts.tickets.arrived,
       ].filter(Boolean).join(' · ');
