@@ -4,7 +4,9 @@ import { readList } from '../../connection/lists.js';
 import { onceReconnected } from '../../connection/reconnects.js';
 import { assertRequestError } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
+import { button } from '../../parts/button.js';
 import { element } from '../../parts/element.js';
+import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { texts } from '../../texts/texts.js';
 
 export class CredentialList {
@@ -13,7 +15,7 @@ export class CredentialList {
   #words;
   #status;
   #credentials = null;
-  #drawn = '';
+  #rows = new KeyedList(this.root);
 
   // kind: tokens, links or sessions. words(credential) describes one. status: a FormStatus.
   constructor(kind, words, status) {
@@ -36,13 +38,10 @@ export class CredentialList {
   // Also when the names in the words have arrived.
   draw() {
     if (this.#credentials === null) return;
-    const described = this.#credentials.map((credential) => [credential, this.#words(credential)]);
-    const drawn = JSON.stringify(described);
-    if (drawn === this.#drawn) return;
-    this.#drawn = drawn;
-    const rows = described.map(([credential, words]) => this.row(credential, words));
-    if (rows.length === 0) rows.push(element('li', { textContent: texts.account.none }));
-    this.root.replaceChildren(...rows);
+    const rows = this.#credentials.map((credential) => (
+      keyed(credential.id, this.row(credential, this.#words(credential)))));
+    if (rows.length === 0) rows.push(keyed('none', element('li', {}, texts.account.none)));
+    this.#rows.show(rows);
   }
 
   row(credential, words) {
@@ -59,10 +58,7 @@ export class CredentialList {
 
 // revoke(onRetry) sends the request. status: a FormStatus.
 export function credentialRow(words, status, revoke) {
-  const button = element('button', {
-    className: 'button button-quiet', type: 'button', textContent: texts.account.revoke,
-  });
-  button.setAttribute('aria-label', texts.account.revokeThis({ what: words }));
-  button.addEventListener('click', () => status.follow(revoke, () => texts.account.revoked));
-  return element('li', {}, element('span', { textContent: words }), button);
+  return element('li', {}, element('span', { textContent: words }),
+    button(texts.account.revoke, () => status.follow(revoke, () => texts.account.revoked),
+      'button button-quiet', { ariaLabel: texts.account.revokeThis({ what: words }) }));
 }

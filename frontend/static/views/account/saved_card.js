@@ -8,19 +8,20 @@ import { cardWords } from '../../parts/card_words.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { hashOf } from '../../parts/router.js';
 import { saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/texts.js';
 
 export class SavedCardPanel {
   #model;
-  #drawn = '';
   #isUnknown = false;
   #card = element('p', { className: 'saved-card' });
   #unknown = element('p', { textContent: texts.card.saveUnknown });
   #problem = element('p', { textContent: texts.card.saveAnother });
   #testMode = element('p', { className: 'note', textContent: texts.paying.testMode });
   #consents = element('ul', { className: 'card-consents' });
+  #rows = new KeyedList(this.#consents);
   /** @type {HTMLElement} */
   #actions;
   /** @type {FormStatus} */
@@ -73,17 +74,16 @@ export class SavedCardPanel {
     this.#testMode.hidden = !card?.test;
     setText(this.#card, card === null ? texts.card.none : texts.card.valid(
       { card: cardWords(card), expiry: card.expires.split('-').reverse().join('/') }));
-    const rows = listed.map((sale) => {
+    this.#rows.show(listed.map((sale) => {
       const consent = identity.consentIn(sale.id);
       const name = saleNameOf(sale);
       const offer = card === null || card.problem ? texts.card.saveFor : texts.card.useFor;
-      return [sale.id, consent === undefined ? offer({ sale: name }) : texts.card.agreedIn(
-        { sale: name, amount: formatMoneyBriefly(consent.up_to, sale.currency) })];
-    });
-    if (JSON.stringify(rows) === this.#drawn) return;
-    this.#drawn = JSON.stringify(rows);
-    this.#consents.replaceChildren(...rows.map(([id, textContent]) => element('li', {},
-      element('a', { className: 'data', href: hashOf(['sales', id, 'card']), textContent }))));
+      const textContent = consent === undefined ? offer({ sale: name }) : texts.card.agreedIn(
+        { sale: name, amount: formatMoneyBriefly(consent.up_to, sale.currency) });
+      const href = hashOf(['sales', sale.id, 'card']);
+      return keyed(sale.id, element('li', {},
+        element('a', { className: 'data', href, textContent })));
+    }));
   }
 
   async #remove() {

@@ -2,6 +2,7 @@
 
 import { updateIdentity } from '../../connection/session.js';
 import { formatFullTime } from '../../format/locale.js';
+import { button } from '../../parts/button.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
 import { fold } from '../../parts/fold.js';
@@ -55,12 +56,9 @@ class SessionList extends CredentialList {
    * @returns {HTMLElement}
    */
   row(session, words) {
-    const button = element('button', {
-      className: 'button button-quiet', type: 'button', textContent: texts.account.end,
-      ariaLabel: texts.account.endThis({ what: words }),
-    });
-    button.addEventListener('click', () => this.#end(session));
-    return element('li', {}, element('span', { textContent: words }), button);
+    return element('li', {}, element('span', { textContent: words }),
+      button(texts.account.end, () => this.#end(session), 'button button-quiet',
+        { ariaLabel: texts.account.endThis({ what: words }) }));
   }
 
   /** @param {Session} session */

@@ -12,10 +12,11 @@ import { AmountField } from '../../parts/amount_field.js';
 import { submitButton } from '../../parts/button.js';
 import { confirm, opened } from '../../parts/confirmation.js';
 import { button, textInput } from '../../parts/controls.js';
-import { element, newId, replaceKeepingFocus } from '../../parts/element.js';
+import { element, newId } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { onSubmit } from '../../parts/form.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { displayName } from '../../state/account_names.js';
 import { winnerOf } from '../../state/auction.js';
 import { isCopyOf } from '../../state/copies.js';
@@ -35,8 +36,8 @@ export class CopiesDialog {
   #done = new Map();
   /** @type {(one: string, other: string) => boolean} */
   #isSame = Object.is;
-  #drawn = '';
   #list = element('ul', { className: 'copy-bidders' });
+  #rows = new KeyedList(this.#list);
   #other = new Field(texts.copies.other, textInput('bidder'), texts.copies.otherHint);
   #price = new AmountField(texts.copies.price, { name: 'price' }, texts.copies.priceHint);
   #status;
@@ -81,14 +82,12 @@ export class CopiesDialog {
   draw() {
     const rows = this.#bids.map((bid) => (
       { bid, name: displayName(bid.bidder, this.#lot.sale_id), note: this.#noteOn(bid.bidder) }));
-    if (JSON.stringify(rows) === this.#drawn) return;
-    this.#drawn = JSON.stringify(rows);
-    replaceKeepingFocus(this.#list, ...rows.map(({ bid, name, note }) => element('li', {},
+    this.#rows.show(rows.map(({ bid, name, note }) => keyed(bid.bidder, element('li', {},
       element('span', {
         className: 'data', textContent: `${name}: ${formatMoney(bid.amount, this.#lot.currency)}`,
       }),
       ...note ? [element('span', { className: 'badge', textContent: note })]
-        : [this.#button(bid, name, true), this.#button(bid, name, false)])));
+        : [this.#button(bid, name, true), this.#button(bid, name, false)]))));
   }
 
   /**

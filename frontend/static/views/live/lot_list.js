@@ -1,12 +1,13 @@
 // A few live lots below a heading.
 
-import { element, replaceKeepingFocus } from '../../parts/element.js';
+import { element } from '../../parts/element.js';
+import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { askWords, priceWords } from '../../parts/live_words.js';
 
 export class LotList {
   #list = element('ol', { className: 'live-list' });
+  #rows = new KeyedList(this.#list);
   #controlOf;
-  #drawn = '';
 
   /**
    * @param {string} title
@@ -26,12 +27,8 @@ export class LotList {
   draw(lots, noteOf = () => '') {
     this.root.hidden = lots.length === 0;
     const amounts = lots.map((lot) => (lot.live.stage === 'UPCOMING' ? askWords : priceWords)(lot));
-    const drawn = JSON.stringify(
-      [amounts, lots.map((lot) => [lot.id, lot.lot_number, lot.name, noteOf(lot)])]);
-    if (drawn === this.#drawn) return;
-    this.#drawn = drawn;
-    replaceKeepingFocus(this.#list, ...lots.map((lot, i) => element('li', {},
+    this.#rows.show(lots.map((lot, i) => keyed(lot.id, element('li', {},
       element('div', {}, this.#controlOf(lot), element('p', { className: 'label' }, noteOf(lot))),
-      element('span', { className: 'amount' }, amounts[i]))));
+      element('span', { className: 'amount' }, amounts[i])))));
   }
 }

@@ -3,7 +3,7 @@
 import { isLeftOut } from '../../format/sheets/columns.js';
 import { shortened } from '../../format/text.js';
 import { select } from '../../parts/controls.js';
-import { element } from '../../parts/element.js';
+import { element, replaceKeepingFocus } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/staff_texts.js';
 import { nameOf } from './cell_reader.js';
@@ -37,7 +37,6 @@ export class ColumnPanel {
    * @param {string} note
    */
   show(columns, fields, note) {
-    const focused = document.activeElement?.getAttribute('name');
     const labels = Object.fromEntries(
       Object.entries(fields).map(([key, { label }]) => [key, label]),
     );
@@ -46,7 +45,7 @@ export class ColumnPanel {
     this.root.hidden = columns.length === 0;
     // The export of an address book has dozens of empty columns.
     const shown = columns.filter(({ field, values }) => field !== null || values.length > 0);
-    this.#list.replaceChildren(...shown.map((column) => {
+    replaceKeepingFocus(this.#list, ...shown.map((column) => {
       const control = select(`column_${column.index}`, choices);
       control.value = column.field ?? '';
       control.addEventListener('input', (/** @type {Event} */ event) => {
@@ -60,6 +59,5 @@ export class ColumnPanel {
     const unused = columns.filter(isLeftOut).map(nameOf).join(', ');
     this.#unused.textContent =
       `${unused && texts.importing.unused({ names: unused })} ${note}`.trim();
-    [...this.#list.querySelectorAll('select')].find(({ name }) => name === focused)?.focus();
   }
 }

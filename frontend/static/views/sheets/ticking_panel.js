@@ -4,7 +4,7 @@ import { formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN } from '../../limits.js';
 import { check } from '../../parts/controls.js';
-import { element } from '../../parts/element.js';
+import { element, replaceKeepingFocus } from '../../parts/element.js';
 
 export class TickingPanel {
   #onChange;
@@ -17,9 +17,8 @@ export class TickingPanel {
 
   /** @param {import('./cell_reader.js').Ticking[]} tickings */
   show(tickings) {
-    const focused = document.activeElement?.getAttribute('name');
     this.root.hidden = tickings.length === 0;
-    this.root.replaceChildren(...tickings.map(({ key, words, choices }) => {
+    replaceKeepingFocus(this.root, ...tickings.map(({ key, words, choices }) => {
       const boxes = choices.map(({ text, count, isTicked }, i) => (
         check(`${key} ${i}`, `${shortened(text, TEXT_SHOWN)} (${formatWhole(count)})`, isTicked)));
       const group = element('fieldset', { className: 'data' },
@@ -31,6 +30,5 @@ export class TickingPanel {
       });
       return group;
     }));
-    [...this.root.querySelectorAll('input')].find(({ name }) => name === focused)?.focus();
   }
 }

@@ -1,6 +1,7 @@
 // Recent elections and failures, as the gateway has seen them. Hidden while there are none.
 
 import { element, timeElement } from '../../parts/element.js';
+import { keyed } from '../../parts/keyed_list.js';
 import { texts } from '../../texts/staff_texts.js';
 import { wordsForProblem } from '../frame/problem_words.js';
 import { ShortList } from './short_list.js';
@@ -8,9 +9,9 @@ import { ShortList } from './short_list.js';
 export class EventsPanel {
   #dropsLostNodes = false;
   /** @type {ShortList<Api.HealthEvent>} */
-  #list = new ShortList((event) => element('li', { className: 'health-event' },
-    timeElement(event.time), ' ',
-    element('span', { textContent: wordsForEvent(event, this.#dropsLostNodes) })));
+  #list = new ShortList((event) => keyed(JSON.stringify(event),
+    element('li', { className: 'health-event' }, timeElement(event.time), ' ',
+      element('span', { textContent: wordsForEvent(event, this.#dropsLostNodes) }))));
   root = element('section', { id: 'happened', ariaLabel: texts.health.happened, hidden: true },
     element('div', { className: 'panel-head' },
       element('h3', { textContent: texts.health.happened })), this.#list.root);

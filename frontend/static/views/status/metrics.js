@@ -3,7 +3,8 @@
 import {
   formatDuration, formatMilliseconds, formatMoney, formatRelative, formatTenths, formatWhole,
 } from '../../format/locale.js';
-import { element, newId, setData, setText } from '../../parts/element.js';
+import { element, setData } from '../../parts/element.js';
+import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { texts } from '../../texts/staff_texts.js';
 
 const STATE_WORDS = {
@@ -14,47 +15,52 @@ const STATE_WORDS = {
   offline: texts.shell.offline,
 };
 
-export class Totals {
-  #store;
-  #list = new MetricList(texts.operators.lots, {
-    lots: texts.operators.total, open: texts.operators.open, bids: texts.operators.bids,
-    highest: texts.operators.highest,
-  });
+class MetricList {
+  #list = element('dl', { className: 'facts metric-list' });
+  #rows = new KeyedList(this.#list);
 
-  constructor(store) {
-    this.#store = store;
+  constructor(title) {
+    this.root = element('section', { className: 'panel', ariaLabel: title },
+      element('h3', {}, title), this.#list);
   }
 
-  get root() { return this.#list.root; }
-
-  draw() {
-    const { auctions, open, bids, highest } = this.#store.totals;
-    this.#list.set('lots', formatWhole(auctions));
-    this.#list.set('open', formatWhole(open));
-    this.#list.set('bids', formatWhole(bids));
-    this.#list.set('highest', highest === null ? '–' : formatMoney(highest));
+  // metrics: each [name, words, isAlarm]. isAlarm: the value needs an operator's attention.
+  show(metrics) {
+    this.#rows.show(metrics.map(([name, words, isAlarm = false]) => {
+      const value = element('dd', {}, words);
+      setData(value, 'alarm', String(isAlarm));
+      return keyed(name, element('div', {}, element('dt', {}, name), value));
+    }));
   }
 }
 
-export class StreamMetrics {
+export class Totals extends MetricList {
+  #store;
+
+  constructor(store) {
+    super(texts.operators.lots);
+    this.#store = store;
+  }
+
+  draw() {
+    const { auctions, open, bids, highest } = this.#store.totals;
+    this.show([
+      [texts.operators.total, formatWhole(auctions)],
+      [texts.operators.open, formatWhole(open)],
+      [texts.operators.bids, formatWhole(bids)],
+      [texts.operators.highest, highest === null ? '–' : formatMoney(highest)],
+    ]);
+  }
+}
+
+export class StreamMetrics extends MetricList {
   #model;
-  #list = new MetricList(texts.operators.thisPage, {
-    state: texts.operators.connection,
-    heard: texts.operators.heard,
-    rate: texts.operators.rate,
-    latency: texts.operators.latency,
-    slow: texts.operators.slowLatency,
-    events: texts.operators.eventsHere,
-    clock: texts.operators.clock,
-    invalid: texts.operators.unreadable,
-  });
   #drawnAt = -Infinity;
 
   constructor(model) {
+    super(texts.operators.thisPage);
     this.#model = model;
   }
-
-  get root() { return this.#list.root; }
 
   // Called often, and updates once a second.
   draw() {
@@ -64,17 +70,18 @@ export class StreamMetrics {
     const { stream, rates, clock, store } = this.#model;
     const latency = rates?.latency;
     const { state } = stream;
-    this.#list.set('state', STATE_WORDS[state] ?? '–', state !== 'live');
     const silence = (Date.now() - stream.lastReceivedAt) / 1000;
-    this.#list.set('heard', silence < 2
-      ? texts.operators.now : formatRelative(-Math.floor(silence)));
-    this.#list.set('rate', formatTenths(rates?.eventsPerSecond));
-    this.#list.set('latency', formatMilliseconds(latency?.median));
-    this.#list.set('slow', formatMilliseconds(latency?.slow));
-    this.#list.set('events', formatWhole(rates?.total));
-    this.#list.set('clock', wordsForOffset(clock));
-    const { invalidEntries } = store;
-    this.#list.set('invalid', formatWhole(invalidEntries), invalidEntries > 0);
+    const heard = silence < 2 ? texts.operators.now : formatRelative(-Math.floor(silence));
+    this.show([
+      [texts.operators.connection, STATE_WORDS[state] ?? '–', state !== 'live'],
+      [texts.operators.heard, heard],
+      [texts.operators.rate, formatTenths(rates?.eventsPerSecond)],
+      [texts.operators.latency, formatMilliseconds(latency?.median)],
+      [texts.operators.slowLatency, formatMilliseconds(latency?.slow)],
+      [texts.operators.eventsHere, formatWhole(rates?.total)],
+      [texts.operators.clock, wordsForOffset(clock)],
+      [texts.operators.unreadable, formatWhole(store.invalidEntries), store.invalidEntries > 0],
+    ]);
   }
 }
 
@@ -89,25 +96,11 @@ function wordsForOffset({ measured, offset, uncertainty }) {
 
 const MEGABYTE = 1_000_000;
 
-export class GatewayMetrics {
-  #list = new MetricList(texts.operators.gateway, {
-    subscribers: texts.operators.subscribers,
-    most: texts.operators.most,
-    events: texts.operators.eventsTotal,
-    index: texts.operators.index,
-    delivered: texts.operators.delivered,
-    bytes: texts.operators.deliveredBytes,
-    coalesced: texts.operators.coalesced,
-    slow: texts.operators.disconnected,
-    queued: texts.operators.queued,
-    uptime: texts.operators.uptime,
-  });
-
+export class GatewayMetrics extends MetricList {
   constructor() {
+    super(texts.operators.gateway);
     this.root.hidden = true;
   }
-
-  get root() { return this.#list.root; }
 
   // status: undefined if the gateway has no such path, null if it gave no answer.
   draw(status) {
@@ -116,45 +109,22 @@ export class GatewayMetrics {
     if (!status) return;
     const stream = status.stream ?? {};
     const { subscribers, max_subscribers: most } = stream;
-    this.#list.set('subscribers', formatWhole(subscribers), subscribers >= most);
-    this.#list.set('most', formatWhole(most));
-    this.#list.set('events', formatWhole(status.events_total));
-    this.#list.set('index', formatWhole(status.index));
-    this.#list.set('delivered', formatWhole(stream.delivered_events));
-    this.#list.set('bytes', megabytes(stream.delivered_bytes));
-    this.#list.set('coalesced', formatWhole(stream.coalesced));
-    this.#list.set('slow', formatWhole(stream.disconnected_slow));
-    this.#list.set('queued', megabytes(stream.queued_bytes));
-    this.#list.set('uptime', Number.isFinite(status.uptime_seconds)
-      ? formatDuration(Math.floor(status.uptime_seconds)) : '–');
+    this.show([
+      [texts.operators.subscribers, formatWhole(subscribers), subscribers >= most],
+      [texts.operators.most, formatWhole(most)],
+      [texts.operators.eventsTotal, formatWhole(status.events_total)],
+      [texts.operators.index, formatWhole(status.index)],
+      [texts.operators.delivered, formatWhole(stream.delivered_events)],
+      [texts.operators.deliveredBytes, megabytes(stream.delivered_bytes)],
+      [texts.operators.coalesced, formatWhole(stream.coalesced)],
+      [texts.operators.disconnected, formatWhole(stream.disconnected_slow)],
+      [texts.operators.queued, megabytes(stream.queued_bytes)],
+      [texts.operators.uptime, Number.isFinite(status.uptime_seconds)
+        ? formatDuration(Math.floor(status.uptime_seconds)) : '–'],
+    ]);
   }
 }
 
 function megabytes(bytes) {
   return formatTenths(bytes / MEGABYTE);
-}
-
-class MetricList {
-  #values = new Map();
-
-  // names: the label of each measurement, by its key.
-  constructor(title, names) {
-    const id = newId('metrics');
-    const list = element('dl', { className: 'facts metric-list' },
-      ...Object.entries(names).map(([key, name]) => {
-        const value = element('dd', { textContent: '–' });
-        this.#values.set(key, value);
-        return element('div', {}, element('dt', { textContent: name }), value);
-      }));
-    this.root = element('section', { className: 'panel' },
-      element('h3', { id, textContent: title }), list);
-    this.root.setAttribute('aria-labelledby', id);
-  }
-
-  // isAlarm: the value needs an operator's attention.
-  set(key, words, isAlarm = false) {
-    const value = this.#values.get(key);
-    setText(value, words);
-    setData(value, 'alarm', String(isAlarm));
-  }
 }

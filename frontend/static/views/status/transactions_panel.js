@@ -5,6 +5,7 @@ import { formatMilliseconds, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN, TRANSACTIONS_SHOWN } from '../../limits.js';
 import { element, setData, setText, timeElement } from '../../parts/element.js';
+import { keyed } from '../../parts/keyed_list.js';
 import { hashOf } from '../../parts/router.js';
 import { dataText } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -24,7 +25,6 @@ const VOTES = { commit: texts.operators.yes, abort: texts.operators.no };
 export class TransactionsPanel {
   #summary = element('p', { className: 'summary', role: 'status' });
   #list = new ShortList((transaction) => this.#row(transaction));
-  #opened = new Set();
 
   constructor() {
     const title = texts.operators.transactions;
@@ -45,7 +45,6 @@ export class TransactionsPanel {
     setData(this.root, 'state', pending === 0 ? 'good' : 'waiting');
     setText(this.#summary, pending === 0
       ? texts.operators.nonePending : texts.operators.somePending({ count: formatWhole(pending) }));
-    this.#opened = new Set([...this.root.querySelectorAll('[open]')].map((row) => row.dataset.id));
     this.#list.show(transactions);
   }
 
@@ -55,15 +54,14 @@ export class TransactionsPanel {
     const { words, tone } = STATES[state] ?? { words: String(state), tone: 'unknown' };
     const pill = element('span', { className: 'status-pill', textContent: words });
     pill.dataset.tone = tone;
-    const row = element('details', { className: 'transaction', open: this.#opened.has(id) },
+    const row = element('details', { className: 'transaction' },
       element('summary', {},
         element('span', { className: 'transaction-name' },
           `${KIND_WORDS[kind] ?? String(kind)} `, dataText(shown)),
         element('span', { className: 'transaction-note', textContent: noteOf(transaction) }), pill),
       element('dl', {}, ...factsOf(transaction, shown).map(([term, value]) => element('div', {},
         element('dt', {}, term), element('dd', {}, value)))));
-    row.dataset.id = id;
-    return element('li', {}, row);
+    return keyed(id, element('li', {}, row));
   }
 }
 

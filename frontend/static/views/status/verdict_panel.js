@@ -2,6 +2,7 @@
 
 import { locale } from '../../format/locale.js';
 import { element, setData, setText } from '../../parts/element.js';
+import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { manualLink } from '../../parts/manual_link.js';
 import { texts } from '../../texts/staff_texts.js';
 import { wordsForProblem } from '../frame/problem_words.js';
@@ -18,7 +19,7 @@ export class VerdictPanel {
   });
   #badge = element('span', { className: 'status-pill' });
   #problems = element('ul', { className: 'health-problems' });
-  #drawn = '';
+  #rows = new KeyedList(this.#problems);
   root = element('div', { className: 'health-verdict' },
     element('div', { className: 'health-head' }, this.#headline, this.#badge), this.#problems);
 
@@ -29,12 +30,8 @@ export class VerdictPanel {
     setText(this.#headline, headlineOf(cluster));
     setText(this.#badge, words);
     setData(this.#badge, 'tone', tone);
-    const lines = linesOf(cluster);
-    const drawn = JSON.stringify(lines);
-    if (drawn === this.#drawn) return;
-    this.#drawn = drawn;
-    this.#problems.replaceChildren(...lines.map(({ fact, consequence, remedy }) => element('li', {},
-      `${fact}. ${consequence} `, manualLink(remedy, texts.health.whatToDo))));
+    this.#rows.show(linesOf(cluster).map(({ fact, consequence, remedy }) => keyed(fact,
+      element('li', {}, `${fact}. ${consequence} `, manualLink(remedy, texts.health.whatToDo)))));
   }
 }
 
