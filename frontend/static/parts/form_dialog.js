@@ -1,7 +1,8 @@
 // A dialog with a form that sends a request. After a refusal it stays open with its entries.
 
-import { confirmationForm, opened } from './confirmation.js';
+import { confirmationForm, dialogOf, opened } from './confirmation.js';
 import { element } from './element.js';
+import { onSubmit } from './form.js';
 import { FormStatus, statusLine } from './form_status.js';
 
 /**
@@ -27,17 +28,14 @@ export async function askAndSend({ title, action, danger, content, read, send })
   body.append(...content.map((part) => (
     typeof part === 'string' ? element('p', { className: 'data', textContent: part }) : part)),
   statusLine());
-  const { form, heading, cancel } = confirmationForm({ title, body, action, danger });
+  const { form } = confirmationForm({ title, body, action, danger });
   form.noValidate = true;
-  const dialog = element('dialog', { className: 'dialog' }, form);
-  dialog.setAttribute('aria-labelledby', heading.id);
+  const dialog = dialogOf(form);
   const status = new FormStatus(form);
   /** @type {Result | null} */
   let result = null;
   let sending = Promise.resolve();
-  cancel.addEventListener('click', () => dialog.close());
-  form.addEventListener('submit', (/** @type {Event} */ event) => {
-    event.preventDefault();
+  onSubmit(form, () => {
     if (status.busy) return;
     const entries = read === undefined ? /** @type {Entries} */ ({}) : read();
     if (entries === null) {

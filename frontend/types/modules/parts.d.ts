@@ -12,10 +12,11 @@ declare module '*/amount_field.js' {
 }
 
 declare module '*/confirmation.js' {
-  type Question = { title: string; body: Node; action: string; danger?: boolean };
+  type Question = { title: string; body: Node | string; action: string; danger?: boolean };
   function confirm(question: Question): Promise<boolean>;
   function confirmationForm(question: Question):
     { form: HTMLFormElement; heading: HTMLElement; cancel: HTMLButtonElement };
+  function dialogOf(form: HTMLFormElement): HTMLDialogElement;
   function opened(dialog: HTMLDialogElement): Promise<string>;
 }
 

@@ -89,7 +89,7 @@ export class SavedCardPanel {
   async #remove() {
     const isMeant = await confirm({
       title: `${texts.card.remove}?`, action: texts.card.remove,
-      body: element('p', { textContent: texts.card.removeHint }),
+      body: texts.card.removeHint,
     });
     if (!isMeant) return;
     this.#status.follow((/** @type {OnRetry} */ onRetry) => (

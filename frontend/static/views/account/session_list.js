@@ -31,7 +31,7 @@ export function sessionsPanel(identity) {
 export function confirmSignOut() {
   return confirm({
     title: texts.account.signOutQuestion, action: texts.account.signOut,
-    body: element('p', { textContent: texts.account.signOutWarning }),
+    body: texts.account.signOutWarning,
   });
 }
 

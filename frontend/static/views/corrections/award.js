@@ -4,7 +4,6 @@ import { readSamePerson } from '../../connection/paddles.js';
 import { isRefusal } from '../../connection/requests.js';
 import { correct } from '../../connection/staff_requests.js';
 import { confirm } from '../../parts/confirmation.js';
-import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
 
 /** @type {Api.ErrorCode[]} */
@@ -27,7 +26,7 @@ export async function award(id, fields, onRetry, tag = null) {
     if (!isRefusal(error, ...NEED_FORCE)) throw error;
     const insists = await confirm({
       title: texts.correcting.forceTitle, action: texts.correcting.force, danger: true,
-      body: element('p', { textContent: `${error.message} ${texts.correcting.forceHint}` }),
+      body: `${error.message} ${texts.correcting.forceHint}`,
     });
     const forced = error.code === 'below_price' ? fields : sheet;
     return insists ? correct(id, { kind: 'award', ...forced, force: true }, onRetry, tag) : null;

@@ -10,9 +10,9 @@ import { formatMoney } from '../../format/locale.js';
 import { COPY_BIDDERS_SHOWN } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { submitButton } from '../../parts/button.js';
-import { confirm, opened } from '../../parts/confirmation.js';
+import { confirm, dialogOf, opened } from '../../parts/confirmation.js';
 import { button, textInput } from '../../parts/controls.js';
-import { element, newId } from '../../parts/element.js';
+import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { onSubmit } from '../../parts/form.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
@@ -51,8 +51,7 @@ export class CopiesDialog {
   constructor(model, lot) {
     this.#model = model;
     this.#lot = lot;
-    const title = element('h2', { id: newId('copies'), textContent: texts.copies.title });
-    const form = element('form', { noValidate: true }, title,
+    const form = element('form', { noValidate: true }, element('h2', {}, texts.copies.title),
       element('p', { textContent: texts.copies.hint }), this.#price.root, this.#list,
       this.#other.root, statusLine(),
       element('div', { className: 'dialog-actions' },
@@ -60,8 +59,7 @@ export class CopiesDialog {
         submitButton(texts.copies.sellToOther, 'button')));
     onSubmit(form, () => this.#sellToOther());
     this.#status = new FormStatus(form);
-    this.#root = element('dialog', { className: 'dialog' }, form);
-    this.#root.setAttribute('aria-labelledby', title.id);
+    this.#root = dialogOf(form);
   }
 
   /** Throws a RequestError if the bids cannot be read. */
@@ -178,7 +176,7 @@ async function sendCopy(id, fields, onRetry) {
     if (!isRefusal(error, 'over_limit') || fields.force) throw error;
     const insists = await confirm({
       title: texts.correcting.forceTitle, action: texts.copies.sell, danger: true,
-      body: element('p', { textContent: texts.copies.overLimit }),
+      body: texts.copies.overLimit,
     });
     return insists ? sendCopy(id, { ...fields, force: true }, onRetry) : null;
   }

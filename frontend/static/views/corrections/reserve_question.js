@@ -4,7 +4,6 @@ import { readIfServed } from '../../connection/staff_requests.js';
 import { auctionPath } from '../../connection/writes.js';
 import { formatMoney } from '../../format/locale.js';
 import { confirm } from '../../parts/confirmation.js';
-import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
 
 /**
@@ -19,13 +18,12 @@ export async function confirmPrice(id, price, currency, status) {
   const answer = await readIfServed(`${auctionPath(id)}/reserve_warning?price=${price}`);
   if (!answer?.warning) return true;
   const shown = formatMoney(price, currency);
-  const textContent = answer.reserve === undefined
+  const body = answer.reserve === undefined
     ? texts.copies.mayBeBelowReserve({ price: shown })
     : texts.copies.belowReserve({ price: shown, reserve: formatMoney(answer.reserve, currency) });
   status.show('');
   const insists = await confirm({
-    title: texts.copies.reserveTitle, action: texts.copies.usePrice, danger: true,
-    body: element('p', { textContent }),
+    title: texts.copies.reserveTitle, action: texts.copies.usePrice, danger: true, body,
   });
   if (insists) status.show(texts.shell.sending, 'waiting');
   return insists;

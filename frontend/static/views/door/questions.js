@@ -21,10 +21,9 @@ import { moneyOf } from '../settlement/bill_tables.js';
 
 /**
  * @param {string} title
- * @param {string} textContent
+ * @param {string} body
  */
-export function askAnyway(title, textContent, action = texts.door.anyway) {
-  const body = element('p', { className: 'data', textContent });
+export function askAnyway(title, body, action = texts.door.anyway) {
   return confirm({ title, action, danger: true, body });
 }
 

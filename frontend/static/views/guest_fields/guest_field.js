@@ -5,7 +5,6 @@ import { write } from '../../connection/writes.js';
 import { BIDDER_BYTES, GUESTS_SUGGESTED, SALE_NAME_SHOWN } from '../../limits.js';
 import { confirm } from '../../parts/confirmation.js';
 import { textInput } from '../../parts/controls.js';
-import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { setAccountName } from '../../state/account_names.js';
@@ -99,14 +98,11 @@ export function askIfMeant(name, typed, doubt) {
 /**
  * Cancel has the focus, so an Enter that was typed ahead chooses nobody.
  * @param {string} title
- * @param {string} textContent
+ * @param {string} body
  * @param {string} name
  */
-function ask(title, textContent, name) {
-  return confirm({
-    title, danger: true, action: texts.guests.useAccount({ name }),
-    body: element('p', { className: 'data', textContent }),
-  });
+function ask(title, body, name) {
+  return confirm({ title, body, danger: true, action: texts.guests.useAccount({ name }) });
 }
 
 /** @param {Guest} guest */

@@ -4,7 +4,7 @@ import { updateIdentity } from '../../connection/session.js';
 import { write } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
 import { button, submitButton } from '../../parts/button.js';
-import { confirm, opened } from '../../parts/confirmation.js';
+import { confirm, dialogOf, opened } from '../../parts/confirmation.js';
 import { textInput } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -72,9 +72,7 @@ class AccountDialog {
     this.#savedRole = role;
     this.#limit.root.hidden = this.#isMerged;
     this.#role.root.hidden = !identity.isOperator || this.#isMerged;
-    const title = element('h2', {
-      id: 'account-title', className: 'data', textContent: labelOf(inSale, Infinity),
-    });
+    const title = element('h2', { className: 'data', textContent: labelOf(inSale, Infinity) });
     const inLog = element('p', {
       className: 'note', textContent: texts.operators.inAuditLog({ number: `#${number}` }),
       hidden: !identity.isOperator || title.textContent.endsWith(`#${number}`),
@@ -96,8 +94,7 @@ class AccountDialog {
       element('div', {
         className: 'account-actions', hidden: state === 'deleted' || this.#isMerged,
       }, newLink, signOut, merge, this.#suspend, remove), inLog);
-    this.root = element('dialog', { className: 'dialog' }, form);
-    this.root.setAttribute('aria-labelledby', title.id);
+    this.root = dialogOf(form);
     this.#status = new FormStatus(form);
     this.#setState(state);
     onSubmit(form, () => this.#save());
@@ -170,7 +167,7 @@ class AccountDialog {
   async #signOut(name) {
     const sure = await confirm({
       title: texts.operators.signOutQuestion({ name }), action: texts.account.signOut,
-      body: element('p', { textContent: texts.operators.signOutWarning }),
+      body: texts.operators.signOutWarning,
     });
     if (!sure) return;
     this.#status.follow((onRetry) => write('POST', `${this.#path}/sign_out`, {}, onRetry), () => {

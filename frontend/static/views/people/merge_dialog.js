@@ -4,7 +4,6 @@ import { write } from '../../connection/writes.js';
 import { BIDDER_BYTES, GUESTS_SUGGESTED } from '../../limits.js';
 import { confirm } from '../../parts/confirmation.js';
 import { textInput } from '../../parts/controls.js';
-import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { findPeople, labelOf } from '../../state/people.js';
@@ -47,12 +46,11 @@ export function askToMerge(account, accounts, identity) {
       return field.showProblem(isRight ? null : problem) ? found[0] : null;
     },
     send: async (holder, onRetry) => {
-      const textContent = texts.operators.mergeWarning({
+      const body = texts.operators.mergeWarning({
         merged: withAddress(account), holder: withAddress(holder),
       });
       const isSure = await confirm({
-        title: texts.operators.mergeQuestion, action: texts.operators.merge, danger: true,
-        body: element('p', { className: 'data', textContent }),
+        title: texts.operators.mergeQuestion, action: texts.operators.merge, danger: true, body,
       });
       if (!isSure) return null;
       const path = `api/accounts/${account.number}/merge`;

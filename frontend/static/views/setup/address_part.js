@@ -3,7 +3,6 @@
 import { read } from '../../connection/requests.js';
 import { formatTime } from '../../format/locale.js';
 import { button, submitButton } from '../../parts/button.js';
-import { confirm } from '../../parts/confirmation.js';
 import { select } from '../../parts/controls.js';
 import { element, setData, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -95,17 +94,11 @@ export class AddressPart {
     });
   }
 
-  async #closeWifi() {
+  #closeWifi() {
     const url = this.#watch.setup?.address.local_url ?? '';
-    const isSure = await confirm({
-      title: texts.setup.closeWifi, action: texts.setup.closeWifi, danger: true,
-      body: element('p', { textContent: texts.setup.closeWifiWarning({ url }) }),
-    });
-    if (!isSure) return;
-    this.#form.follow(async () => {
-      await this.#form.save({ PUBLIC_URL: null, FRONTEND_BIND_ADDRESS: null });
-      return texts.account.saved;
-    });
+    const action = texts.setup.closeWifi;
+    this.#form.askToTurnOff({ title: action, action, body: texts.setup.closeWifiWarning({ url }) },
+      ['PUBLIC_URL', 'FRONTEND_BIND_ADDRESS']);
   }
 }
 

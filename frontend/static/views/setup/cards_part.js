@@ -1,7 +1,6 @@
 // The keys for card payments through Stripe.
 
 import { button, submitButton } from '../../parts/button.js';
-import { confirm } from '../../parts/confirmation.js';
 import { textInput } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -75,17 +74,9 @@ export class CardsPart {
     });
   }
 
-  async #askToTurnOff() {
-    const isSure = await confirm({
-      title: texts.setup.cards, action: texts.setup.turnOff, danger: true,
-      body: element('p', { textContent: texts.setup.cardsOffWarning }),
-    });
-    if (!isSure) return;
+  #askToTurnOff() {
     const hasSigning = this.#watch.setup?.settings.STRIPE_WEBHOOK_SECRET.source === 'page';
-    this.#form.follow(async () => {
-      await this.#form.save(
-        { STRIPE_SECRET_KEY: null, ...(hasSigning ? { STRIPE_WEBHOOK_SECRET: null } : {}) });
-      return texts.account.saved;
-    });
+    this.#form.askToTurnOff({ title: texts.setup.cards, body: texts.setup.cardsOffWarning },
+      hasSigning ? ['STRIPE_SECRET_KEY', 'STRIPE_WEBHOOK_SECRET'] : ['STRIPE_SECRET_KEY']);
   }
 }

@@ -3,7 +3,6 @@
 // repository must exist whose password is not on paper.
 
 import { button, submitButton } from '../../parts/button.js';
-import { confirm } from '../../parts/confirmation.js';
 import { textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -111,15 +110,8 @@ export class OffSiteForm {
     });
   }
 
-  async #askToTurnOff() {
-    const isSure = await confirm({
-      title: texts.offSite.title, action: texts.setup.turnOff, danger: true,
-      body: element('p', { textContent: texts.offSite.offWarning }),
-    });
-    if (!isSure) return;
-    this.#form.follow(async () => {
-      await this.#form.save(Object.fromEntries(SHEET_SETTINGS.map((name) => [name, null])));
-      return texts.account.saved;
-    });
+  #askToTurnOff() {
+    this.#form.askToTurnOff({ title: texts.offSite.title, body: texts.offSite.offWarning },
+      SHEET_SETTINGS);
   }
 }

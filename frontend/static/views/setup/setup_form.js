@@ -3,6 +3,7 @@
 
 import { RequestError } from '../../connection/requests.js';
 import { testSettings } from '../../connection/setup.js';
+import { confirm } from '../../parts/confirmation.js';
 import { element, setText } from '../../parts/element.js';
 import { onSubmit } from '../../parts/form.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
@@ -58,6 +59,19 @@ export class SetupForm {
    */
   follow(work) {
     return this.#status.follow(work, (words) => words);
+  }
+
+  /**
+   * Removes these settings, after a question.
+   * @param {{title: string, body: string, action?: string}} question
+   * @param {readonly (keyof Api.SetupChange)[]} names
+   */
+  async askToTurnOff(question, names) {
+    if (!await confirm({ action: texts.setup.turnOff, danger: true, ...question })) return;
+    this.follow(async () => {
+      await this.save(Object.fromEntries(names.map((name) => [name, null])));
+      return texts.account.saved;
+    });
   }
 
   /**
