@@ -186,12 +186,12 @@ export function foundOf(guests, isSure) {
 }
 
 /**
- * @param {number | null} limit
+ * @param {{limit: number | null, role?: string}} fields
  * @param {OnRetry} onRetry
  */
-export async function createAccount(limit, onRetry) {
+export async function createAccount(fields, onRetry) {
   /** @type {{answer: Api.Cards}} */
-  const { answer } = await write('POST', 'api/accounts', { count: 1, limit }, onRetry);
+  const { answer } = await write('POST', 'api/accounts', { count: 1, ...fields }, onRetry);
   return answer.accounts[0];
 }
 

@@ -53,7 +53,7 @@ export class OwnPaddles {
   async #attachAccount(sale, { id }, onRetry) {
     const key = `${sale.id}/${id}`;
     if (this.#spare === null || this.#seatOfSpare !== key) {
-      this.#spare = (await createAccount(0, onRetry)).number;
+      this.#spare = (await createAccount({ limit: 0 }, onRetry)).number;
       this.#seatOfSpare = key;
     }
     const account = this.#spare;

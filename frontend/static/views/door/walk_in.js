@@ -91,7 +91,7 @@ class WalkIn {
       if (known === null) return null;
       if (known.host) return { account: known.host, orders: [] };
       if (!await this.#hasRoom(lines, known.guest)) return null;
-      this.#account = known.guest ?? await createAccount(0, onRetry);
+      this.#account = known.guest ?? await createAccount({ limit: 0 }, onRetry);
     }
     const { number, name: knownName, email: knownEmail } = this.#account;
     if (!knownName) await nameAccount(number, name, onRetry);

@@ -1,13 +1,12 @@
 // Looks up the account of the consignor that the desk has typed, and creates it if none exists.
 
+import { createAccount, nameAccount } from '../../connection/guests.js';
 import { findBidder } from '../../connection/paddles.js';
 import { readAccounts } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
-import { write } from '../../connection/writes.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
-import { setAccountName } from '../../state/account_names.js';
 import { nameProblem } from '../../state/identity.js';
 import { holderOf, wordsOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -77,18 +76,10 @@ export function askToAddConsignors(names) {
     content: [names.join(', '), texts.selling.newConsignors({ count: names.length })],
     send: async (_, onRetry) => {
       for (const [i, name] of names.entries()) {
-        numbers[i] ??= await createSeller(onRetry);
-        await write('PATCH', `api/accounts/${numbers[i]}`, { name }, onRetry);
-        setAccountName(numbers[i], name);
+        numbers[i] ??= (await createAccount({ role: 'seller', limit: 0 }, onRetry)).number;
+        await nameAccount(numbers[i], name, onRetry);
       }
       return numbers.map((number) => `#${number}`);
     },
   });
-}
-
-/** @param {OnRetry} onRetry */
-async function createSeller(onRetry) {
-  /** @type {{answer: Api.Cards}} */
-  const { answer } = await write('POST', 'api/accounts', { role: 'seller', limit: 0 }, onRetry);
-  return answer.accounts[0].number;
 }

@@ -1,13 +1,12 @@
 // The field in which the desk types a bidder, as any text that findPeople() accepts.
 
 import { GuestFinder } from '../../connection/guest_finder.js';
-import { write } from '../../connection/writes.js';
+import { nameAccount } from '../../connection/guests.js';
 import { BIDDER_BYTES, GUESTS_SUGGESTED, SALE_NAME_SHOWN } from '../../limits.js';
 import { confirm } from '../../parts/confirmation.js';
 import { textInput } from '../../parts/controls.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
-import { setAccountName } from '../../state/account_names.js';
 import { nameProblem } from '../../state/identity.js';
 import { isUnusedSlip, labelOf, ownPaddleOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -127,8 +126,7 @@ function askForName(guest) {
     content: [texts.desk.unusedHint, name.root],
     read: () => (name.showProblem(nameProblem(name.value)) ? { name: name.value.trim() } : null),
     send: async (fields, onRetry) => {
-      await write('PATCH', `api/accounts/${guest.number}`, fields, onRetry);
-      setAccountName(guest.number, fields.name);
+      await nameAccount(guest.number, fields.name, onRetry);
       return Object.assign(guest, fields);
     },
   });

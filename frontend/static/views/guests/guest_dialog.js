@@ -225,7 +225,7 @@ class Saver {
    * @param {OnRetry} onRetry
    */
   async #create(limit, onRetry) {
-    this.#card = await createAccount(limit, onRetry);
+    this.#card = await createAccount({ limit }, onRetry);
     this.#guest = { number: this.#card.number, name: null, email: null };
     return this.#guest;
   }

@@ -1,5 +1,6 @@
 // Creates the account of a member of the staff, and shows the code that signs her in.
 
+import { createAccount } from '../../connection/guests.js';
 import { write } from '../../connection/writes.js';
 import { BIDDER_BYTES } from '../../limits.js';
 import { opened } from '../../parts/confirmation.js';
@@ -26,23 +27,13 @@ export async function addHelper() {
     read: () => (name.showProblem(nameProblem(name.value))
       ? { name: name.value.trim(), role: role.value } : null),
     send: async (fields, onRetry) => {
-      account ??= await createAccount(fields.role, onRetry);
+      // A helper does not bid, so her limit is 0.
+      account ??= await createAccount({ role: fields.role, limit: 0 }, onRetry);
       await write('PATCH', `api/accounts/${account.number}`, fields, onRetry);
       return { ...account, name: fields.name };
     },
   });
   if (helper !== null) await showCode(helper);
-}
-
-/**
- * A helper does not bid, so her limit is 0.
- * @param {string} role
- * @param {OnRetry} onRetry
- */
-async function createAccount(role, onRetry) {
-  /** @type {{answer: Api.Cards}} */
-  const { answer } = await write('POST', 'api/accounts', { count: 1, limit: 0, role }, onRetry);
-  return answer.accounts[0];
 }
 
 /** @param {Pick<NewAccount, 'link' | 'qr'> & {name: string}} helper */
