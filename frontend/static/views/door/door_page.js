@@ -58,7 +58,7 @@ export class DoorPage {
   #otherEvent = element('div', { role: 'alert' });
 
   actions = element('div', { className: 'page-actions' },
-    element('p', { className: 'door-count' }, this.#arrived, ' ', this.#expected),
+    element('p', { className: 'door-count label' }, this.#arrived, ' ', this.#expected),
     button(texts.door.walkIn, () => this.#addWalkIn()));
 
   /** @param {Model} model */

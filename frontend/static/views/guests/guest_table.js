@@ -87,7 +87,7 @@ export class GuestTable {
     if (unpaid > 0) notes.push(' ', mark(texts.guests.unpaid({ count: unpaid }), 'bad'));
     if (returned > 0) notes.push(' ', mark(texts.guests.returned({ count: returned }), 'bad'));
     const email = element('span',
-      { className: 'guest-email data', textContent: guest.email ?? '' });
+      { className: 'guest-email label data', textContent: guest.email ?? '' });
     if (!this.mayChange(guest)) return [dataText(name), ...notes, email];
     const box = element('input', {
       type: 'checkbox', name: `choose-${guest.number}`, checked: this.chosen.has(guest.number),

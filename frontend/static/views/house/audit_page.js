@@ -186,7 +186,7 @@ function changeOf(change) {
     `${name}: ${value instanceof Object ? JSON.stringify(value) : value ?? '–'}`));
   const whole = values.join(', ');
   const textContent = values.map((value) => shortened(value, TEXT_SHOWN)).join(', ');
-  const className = 'audit-change data';
+  const className = 'audit-change label data';
   return textContent === whole ? element('span', { className, textContent })
     : element('details', { className }, element('summary', { textContent }), whole);
 }
