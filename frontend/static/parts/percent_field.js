@@ -72,7 +72,7 @@ export class TiersField {
     this.#path = name;
     this.#first = new PercentField(label, name, hint);
     this.root = element('fieldset', { className: 'tiers', name: `${name}_tiers` }, this.#first.root,
-      this.#rows, element('div', { className: 'tier-buttons' }, this.#add, this.#remove));
+      this.#rows, element('div', { className: 'row tier-buttons' }, this.#add, this.#remove));
     this.#keep(0);
   }
 

@@ -40,12 +40,12 @@ export class ComponentsPage {
 }
 
 function section(title, ...nodes) {
-  return element('section', { className: 'panel samples' },
+  return element('section', { className: 'panel stack samples' },
     element('h3', { textContent: title }), ...nodes);
 }
 
 function row(...nodes) {
-  return element('div', { className: 'samples-row' }, ...nodes);
+  return element('div', { className: 'row' }, ...nodes);
 }
 
 function grid(...nodes) {

@@ -78,7 +78,7 @@ export class DoorPage {
     });
     this.root = element('div', { className: 'view print-view door-page' },
       element('div', { className: 'door-bar' }, this.#bar), form,
-      element('div', { className: 'door-columns' },
+      element('div', { className: 'stack door-columns' },
         element('div', {}, this.#search.results, this.#card.root), this.#recent.root),
       this.#printer.root);
     // The next guest's name goes to the field, wherever the last press has left the focus.

@@ -36,7 +36,7 @@ export function marksOf(sale, party) {
   const state = seats.length === 0 ? 'returned' : 'unpaid';
   const payment = owes || seats.length === 0 ? mark(SEAT_STATES[state], 'bad')
     : mark(SEAT_STATES.paid, 'good');
-  return element('span', { className: 'door-marks' }, party.seats.length > 0 ? payment : '',
+  return element('span', { className: 'row door-marks' }, party.seats.length > 0 ? payment : '',
     seats.length > 0 && returned > 0 ? mark(texts.guests.returned({ count: returned }), 'bad') : '',
     lacksTicket(sale, party) ? mark(texts.door.noTicket, 'bad') : '',
     party.has_card ? mark(texts.door.hasCard, 'good') : '',
@@ -54,7 +54,7 @@ export class PartyCard {
   #rows = new KeyedList(this.#list);
   #toggle = button('', () => this.#toggleAll(), 'link-button');
   #admit = button('', () => this.#listener.checkIn(), 'button button-primary door-admit');
-  root = element('section', { className: 'door-box door-party', hidden: true },
+  root = element('section', { className: 'boxed door-box door-party', hidden: true },
     this.#head, this.#list, element('footer', {}, this.#admit, this.#toggle));
 
   /** @param {Listener} listener */

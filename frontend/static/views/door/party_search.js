@@ -82,7 +82,7 @@ export class PartySearch {
   #nextPoll = 0;
   #timer = 0;
   #note = element('p', { className: 'empty', role: 'status' });
-  #list = element('ul', { className: 'door-box door-matches', hidden: true });
+  #list = element('ul', { className: 'boxed door-box door-matches', hidden: true });
   #rows = new KeyedList(this.#list);
   results = element('div', {}, this.#note, this.#list);
   field = textInput('search', {

@@ -12,7 +12,7 @@ export class RecentArrivals {
   #onUndo;
   /** @type {Entry[]} the newest first */
   #entries = [];
-  #list = element('ul', { className: 'door-box' });
+  #list = element('ul', { className: 'boxed door-box' });
   #rows = new KeyedList(this.#list);
   root = element('section', { className: 'door-recent', hidden: true },
     element('h3', {}, texts.door.justArrived), this.#list);

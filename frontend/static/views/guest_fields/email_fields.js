@@ -27,7 +27,7 @@ export class EmailFields {
   #hasAccount;
   #owesTickets = false;
 
-  root = element('div', { className: 'email-fields' }, this.#main.field.root);
+  root = element('div', { className: 'stack email-fields' }, this.#main.field.root);
 
   /**
    * @param {Model['identity']} identity

@@ -50,7 +50,7 @@ export class GuestsPage {
   #tickets = button(texts.guests.sendTickets, () => this.#do(askToSendTickets));
   #all = button(texts.guests.chooseAll, () => this.#chooseAll(), 'button button-quiet');
   #chosen = element('span');
-  #jobs = element('div', { className: 'guest-jobs', hidden: true }, this.#chosen,
+  #jobs = element('div', { className: 'row guest-jobs', hidden: true }, this.#chosen,
     button(texts.guests.change, () => this.#do(askToChange)), this.#invite, this.#tickets,
     button(texts.guests.print, () => this.#print()),
     button(texts.guests.remove, () => this.#do(askToRemove)),
@@ -88,8 +88,8 @@ export class GuestsPage {
     });
     this.root = element('div', { className: 'view sheet print-view guests-page' },
       this.#search.root, this.#approvals,
-      element('div', { className: 'guest-counts' }, this.#counts, this.#all), this.#jobs, messages,
-      this.#slips.root, this.#table.root);
+      element('div', { className: 'row guest-counts' }, this.#counts, this.#all), this.#jobs,
+      messages, this.#slips.root, this.#table.root);
   }
 
   /** @param {import('../frame/page_sale.js').Address} address */

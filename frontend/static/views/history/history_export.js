@@ -50,7 +50,7 @@ export class HistoryExport {
     this.#store = store;
     this.#filter = filter;
     this.#passing = passing;
-    this.root = element('div', { className: 'export' },
+    this.root = element('div', { className: 'row' },
       button(texts.history.downloadCsv, () => this.#export('csv')),
       button(texts.history.downloadJson, () => this.#export('json')),
       this.#status, this.#stop);

@@ -52,7 +52,7 @@ export class HistoryPage {
       this.#picker.root, new Field(texts.history.type, this.#type).root);
     filters.addEventListener('change', () => this.#ask());
     onSubmit(filters, () => this.#ask());
-    const pager = element('nav', { className: 'pager' }, this.#newest, this.#older);
+    const pager = element('nav', { className: 'row' }, this.#newest, this.#older);
     pager.setAttribute('aria-label', texts.history.pages);
     this.root = element('div', { className: 'view sheet' },
       element('h2', { className: 'page-title', textContent: texts.history.title }),

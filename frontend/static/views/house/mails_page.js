@@ -49,7 +49,7 @@ export class MailsPage {
     { name: texts.mails.about }, { name: texts.operators.time }, { name: texts.mails.reason },
   ]);
   #retry = submitButton('', 'button');
-  #retryForm = new RequestForm('mail-form', [this.#retry], () => this.#sendAgain());
+  #retryForm = new RequestForm('stack mail-form', [this.#retry], () => this.#sendAgain());
   #status = this.#retryForm.status;
   #outbox = panelWithTable({
     id: 'outbox', title: texts.mails.outbox, summary: [this.#counts], table: this.#table,
@@ -166,7 +166,7 @@ export class MailsPage {
   #testForm() {
     const email = emailField(texts.mails.testHint);
     const send = submitButton(texts.mails.sendTest, 'button');
-    return new RequestForm('mail-form', [email.root, send], (status) => {
+    return new RequestForm('stack mail-form', [email.root, send], (status) => {
       if (!email.showProblem(emailProblem(email.control))) return;
       status.follow((/** @type {() => void} */ onRetry) => sendTest(email.value, onRetry),
         () => texts.mails.testAccepted);

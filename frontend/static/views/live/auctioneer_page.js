@@ -38,7 +38,7 @@ export class AuctioneerPage {
       element('div', { className: 'live-wall live-rostrum' },
         element('h2', { className: 'visually-hidden', textContent: this.title }),
         this.#empty, this.#board.root, this.#flags.root,
-        element('div', { className: 'live-head' }, this.#next, this.#pulse.root,
+        element('div', { className: 'row live-head' }, this.#next, this.#pulse.root,
           button(texts.room.fullScreen, () => this.root.requestFullscreen?.()), this.#leave)));
   }
 

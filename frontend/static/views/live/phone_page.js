@@ -51,7 +51,7 @@ export class PhonePage {
     this.#cardLink = new CardLink(model.identity);
     this.root = element('div', { className: 'view live-phone' },
       element('div', { className: 'live-main' },
-        element('div', { className: 'live-head' }, this.#heading, this.#pulse.root),
+        element('div', { className: 'row live-head' }, this.#heading, this.#pulse.root),
         this.#empty, this.#board.root, this.#standing, this.#cardLink.root, this.#button.root,
         this.#waiting,
         element('p', { className: 'live-links' },

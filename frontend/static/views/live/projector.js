@@ -26,7 +26,7 @@ export class Projector {
     this.#pulse = new Pulse(model);
     this.root = element('div', { className: 'live-wall live-projector', hidden: true },
       this.#board.root,
-      element('div', { className: 'live-head' }, this.#next, this.#sponsor, this.#pulse.root));
+      element('div', { className: 'row live-head' }, this.#next, this.#sponsor, this.#pulse.root));
   }
 
   /** As of the last draw(). It stays true after the hammer until the room has read the result. */

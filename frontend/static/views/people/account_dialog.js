@@ -92,7 +92,7 @@ class AccountDialog {
       this.#limit.root, statusLine(), this.#link,
       element('div', { className: 'dialog-actions' }, close, submitButton(texts.account.save)),
       element('div', {
-        className: 'account-actions', hidden: state === 'deleted' || this.#isMerged,
+        className: 'row account-actions', hidden: state === 'deleted' || this.#isMerged,
       }, newLink, signOut, merge, this.#suspend, remove), inLog);
     this.root = dialogOf(form);
     this.#status = new FormStatus(form);

@@ -33,7 +33,8 @@ export class VerifyPage {
   #isFileUnusable = false;
 
   constructor() {
-    const form = element('form', { id: 'verify-form', className: 'proof-form', noValidate: true },
+    const form = element('form',
+      { id: 'verify-form', className: 'stack proof-form', noValidate: true },
       this.#file.root, this.#receipt.root, this.#receiptFile.root,
       submitButton(texts.receipts.check), this.#status);
     onSubmit(form, () => this.#check());

@@ -14,7 +14,7 @@ import { linksToSettings } from '../setup/setup_notices.js';
  * @param {...(Node | string)} content a string becomes a paragraph
  */
 export function step(title, ...content) {
-  return element('li', {}, element('h3', { textContent: title }),
+  return element('li', { className: 'stack' }, element('h3', { textContent: title }),
     ...content.map((part) => (typeof part === 'string' ? element('p', {}, part) : part)));
 }
 

@@ -41,7 +41,7 @@ export function isEndOfPassword(typed, password) {
  */
 export function recoverySheet(values, setup, { house, clock }) {
   const facts = [house.name, setup.address.url, formatFullTime(clock.now())];
-  return element('div', { className: 'off-site-sheet' },
+  return element('div', { className: 'stack off-site-sheet' },
     element('h4', { textContent: texts.offSite.sheet }),
     element('p', { className: 'data', textContent: facts.join(' · ') }),
     element('p', { textContent: texts.offSite.sheetWarning }),

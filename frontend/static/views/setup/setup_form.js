@@ -107,7 +107,7 @@ export function mayChange(setup) {
 
 /** @param {...Node} buttons */
 export function actions(...buttons) {
-  return element('div', { className: 'setup-actions' }, ...buttons);
+  return element('div', { className: 'row setup-actions' }, ...buttons);
 }
 
 /** @param {string} textContent a command for the server's terminal */

@@ -64,7 +64,7 @@ export class SetupPage {
       tab: element('a', { href: hashOf(['operators', 'setup', name]), textContent: words }),
       section: element('section', { className: 'setup-part', hidden: true },
         element('h3', { className: 'visually-hidden', textContent: words }), part.root,
-        element('p', { className: 'setup-end' },
+        element('p', { className: 'row setup-end' },
           element('a', { className: 'button', textContent: texts.setup.goOn }),
           manualLink(`setup.html#${SECTIONS[name]}`, texts.setup.partHelp))),
     }));

@@ -163,7 +163,7 @@ export class ImportForm {
       element('p', { textContent: kind.words }),
       element(
         'div',
-        { className: 'import-buttons' },
+        { className: 'row' },
         fileButton(texts.importing.chooseFiles, { accept }, (files) => this.take(files)),
         ...(kind.buttons ?? []),
       ),

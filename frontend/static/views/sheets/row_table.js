@@ -25,7 +25,7 @@ export class RowTable {
   #results = new Map();
   #filter = '';
   #shown = IMPORT_ROWS_SHOWN;
-  #counts = element('div', { className: 'import-buttons' });
+  #counts = element('div', { className: 'row' });
   #table = element('div', { className: 'table-scroll import-table', tabIndex: 0 });
   #more = button(texts.importing.more, () => {
     this.#shown += IMPORT_ROWS_SHOWN;
@@ -33,7 +33,7 @@ export class RowTable {
   });
   root = element(
     'div',
-    { className: 'import-rows', hidden: true },
+    { className: 'stack import-rows', hidden: true },
     this.#counts,
     this.#table,
     this.#more,

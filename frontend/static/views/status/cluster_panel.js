@@ -73,7 +73,7 @@ export class ClusterPanel {
     const { words, tone } = reachable === true ? known : UNREACHABLE;
     const election = node.last_election_ms;
     return this.#table.row(id ?? url, [
-      [name, ' ', element('span', { className: 'label data', textContent: String(url ?? '') })],
+      [name, ' ', element('span', { className: 'node-url label data' }, String(url ?? ''))],
       element('span', { className: 'state', textContent: words }),
       formatWhole(term), formatWhole(index), formatWhole(lag),
       Number.isFinite(election) && election > 0 ? timeElement(election / 1000) : '–',

@@ -12,7 +12,7 @@ export class ShortList {
   /** @type {Item[]} */
   #items = [];
   #isLong = false;
-  #list = element('ul', { className: 'short-list' });
+  #list = element('ul', { className: 'boxed short-list' });
   #rows = new KeyedList(this.#list);
   #more = button('', () => {
     this.#isLong = !this.#isLong;

@@ -21,7 +21,7 @@ export class VerdictPanel {
   #problems = element('ul', { className: 'health-problems' });
   #rows = new KeyedList(this.#problems);
   root = element('div', { className: 'health-verdict' },
-    element('div', { className: 'health-head' }, this.#headline, this.#badge), this.#problems);
+    element('div', { className: 'row health-head' }, this.#headline, this.#badge), this.#problems);
 
   /** @param {Api.Cluster | null | undefined} cluster null if the gateway gave no answer */
   draw(cluster) {

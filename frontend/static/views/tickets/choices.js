@@ -18,7 +18,7 @@ export class Quantities {
   #query;
   /** @type {Map<string, QuantityRow>} */
   #rows = new Map();
-  root = element('ul', { className: 'ticket-rows' });
+  root = element('ul', { className: 'boxed ticket-rows' });
   showsName = false;
 
   /** @param {URLSearchParams} query the quantities to begin with, as from parameters() */

@@ -11,7 +11,7 @@ import { answerControl, askForSeat } from './seat_dialog.js';
 
 export class SeatList {
   #onSaved;
-  #list = element('ol', { className: 'ticket-rows' });
+  #list = element('ol', { className: 'boxed ticket-rows' });
   #rows = new KeyedList(this.#list);
   root = element('section', { className: 'ticket-stack' },
     element('h3', { textContent: texts.tickets.whoComes }), this.#list, statusLine());
