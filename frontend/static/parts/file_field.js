@@ -11,7 +11,7 @@ export class FileField extends Field {
   constructor(label, name, hint = '') {
     super(label, element('input', { type: 'file', name }), hint);
     const button = element('span', { className: 'button', textContent: texts.shell.chooseFile });
-    const box = element('div', { className: 'file' });
+    const box = element('div', { className: 'row file' });
     this.control.replaceWith(box);
     box.append(this.control, button, this.#name);
     this.control.addEventListener('change', () => setText(this.#name, this.file?.name ?? ''));
