@@ -25,7 +25,7 @@ export class ScrollMemory {
     }
     addEventListener('pagehide', () => {
       this.#keep(document.activeElement?.closest('a')?.hash);
-      savePlaces(this.#places);
+      saveForTab(KEY, JSON.stringify([...this.#places]));
     });
     this.#main.addEventListener('click', (event) => this.#goBack(event));
   }
@@ -86,8 +86,4 @@ function loadPlaces() {
   } catch {
     return new Map();
   }
-}
-
-function savePlaces(places) {
-  saveForTab(KEY, JSON.stringify([...places]));
 }

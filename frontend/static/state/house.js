@@ -37,26 +37,18 @@ export class House {
   }
 }
 
+const TEXTS = [
+  'name', 'terms', 'payment', 'opening_hours', 'contact', 'legal_notice', 'privacy_notice',
+  'address', 'tax_number', 'payment_link', 'iban', 'bic', 'account_holder', 'tax_exemption',
+  'gift_receipt_text',
+];
+
 function readProfile(raw) {
   const text = (value) => (typeof value === 'string' ? value : '');
   const formatted = (value, form) => (form.test(text(value)) ? value : null);
   return {
-    name: text(raw?.name),
-    terms: text(raw?.terms),
-    payment: text(raw?.payment),
-    opening_hours: text(raw?.opening_hours),
-    contact: text(raw?.contact),
-    legal_notice: text(raw?.legal_notice),
-    privacy_notice: text(raw?.privacy_notice),
+    ...Object.fromEntries(TEXTS.map((name) => [name, text(raw?.[name])])),
     left_out: raw?.left_out ?? [],
-    address: text(raw?.address),
-    tax_number: text(raw?.tax_number),
-    payment_link: text(raw?.payment_link),
-    iban: text(raw?.iban),
-    bic: text(raw?.bic),
-    account_holder: text(raw?.account_holder),
-    tax_exemption: text(raw?.tax_exemption),
-    gift_receipt_text: text(raw?.gift_receipt_text),
     currency: formatted(raw?.currency, /^[A-Z]{3}$/),
     logo: formatted(raw?.logo, HASH),
     accent: formatted(raw?.accent, COLOUR),

@@ -16,7 +16,7 @@ import { CredentialList } from './credential_list.js';
 import { DevicePanel } from './device_panel.js';
 import { OwnSignIn } from './own_sign_in.js';
 import { SavedCardPanel } from './saved_card.js';
-import { confirmSignOut, sessionsPanel } from './session_list.js';
+import { confirmSignOut, SessionList } from './session_list.js';
 import { nameField, nameHintOf } from './sign_in_ways.js';
 import { returnToPage, wantedPage } from './wanted_page.js';
 
@@ -51,7 +51,7 @@ export class AccountPage {
     this.#card = new SavedCardPanel(model, () => '#/account?card=1');
     this.#device = new DevicePanel(model);
     this.#signIn = new OwnSignIn(identity);
-    this.#sessions = sessionsPanel(identity);
+    this.#sessions = new SessionList(identity);
     const renaming = new RequestForm('stacked-form',
       [this.#name.root, submitButton(texts.account.save)], (status) => this.#rename(status));
     this.root = element('div', { className: 'view narrow-view' }, this.#heading,
@@ -59,7 +59,7 @@ export class AccountPage {
       this.#card.root, this.#device.root, this.#recovery,
       this.#signIn.root, element('section', { className: 'panel' },
         element('h3', { textContent: texts.account.signOut }), this.#signOutForm()),
-      this.#sessions.root, this.#tokens.root);
+      this.#sessions.panel, this.#tokens.root);
   }
 
   open({ query }) {

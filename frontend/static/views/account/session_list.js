@@ -15,19 +15,6 @@ import { CredentialList } from './credential_list.js';
  * @typedef {Api.Sessions['sessions'][number]} Session
  */
 
-/**
- * @param {Identity} identity
- * @returns {{ root: HTMLElement, update: () => Promise<void> }}
- */
-export function sessionsPanel(identity) {
-  const form = element('form', {}, statusLine());
-  const list = new SessionList(identity, new FormStatus(form));
-  form.prepend(list.root);
-  const root = fold(texts.account.sessions,
-    element('p', { className: 'note', textContent: texts.account.sessionsHint }), form);
-  return { root, update: () => list.update() };
-}
-
 export function confirmSignOut() {
   return confirm({
     title: texts.account.signOutQuestion, action: texts.account.signOut,
@@ -36,18 +23,20 @@ export function confirmSignOut() {
 }
 
 /** @extends {CredentialList<Session>} */
-class SessionList extends CredentialList {
+export class SessionList extends CredentialList {
   #identity;
   #status;
 
-  /**
-   * @param {Identity} identity
-   * @param {FormStatus} status
-   */
-  constructor(identity, status) {
+  /** @param {Identity} identity */
+  constructor(identity) {
+    const form = element('form', {}, statusLine());
+    const status = new FormStatus(form);
     super('sessions', wordsOf, status);
     this.#identity = identity;
     this.#status = status;
+    form.prepend(this.root);
+    this.panel = fold(texts.account.sessions,
+      element('p', { className: 'note', textContent: texts.account.sessionsHint }), form);
   }
 
   /**

@@ -33,7 +33,8 @@ export class PrintPanel {
   // link: one of the links that the codes contain; null without codes.
   show(content, link) {
     this.root.hidden = false;
-    setText(this.#words, problemOf(link) ?? this.#hint);
+    setText(this.#words, link !== null && isOfThisComputer(link) ? texts.operators.onlyHere
+      : this.#hint);
     this.#content.replaceChildren(content);
   }
 
@@ -41,11 +42,6 @@ export class PrintPanel {
     this.root.hidden = true;
     this.#content.replaceChildren();
   }
-}
-
-// Returns what is wrong with the links of this server for guests with phones, or null.
-function problemOf(link) {
-  return link !== null && isOfThisComputer(link) ? texts.operators.onlyHere : null;
 }
 
 // Such a link works on the server's own computer only.

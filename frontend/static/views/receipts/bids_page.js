@@ -11,6 +11,7 @@ import { shortened } from '../../format/text.js';
 import { OWN_BIDS_SHOWN, TEXT_SHOWN } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { element, setData, setText, timeElement } from '../../parts/element.js';
+import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { hashOf } from '../../parts/router.js';
 import { saveFile } from '../../parts/save_file.js';
 import { standingWordOf } from '../../parts/standing.js';
@@ -32,11 +33,11 @@ export class BidReceipts {
     className: 'all-events', href: '#/mine/bids', textContent: texts.receipts.allLots,
   });
   #list = element('ol', { className: 'own-bids', ariaLabel: texts.receipts.title });
+  #rows = new KeyedList(this.#list);
   #more = button(texts.receipts.earlier, () => {
     this.#shown += OWN_BIDS_SHOWN;
     this.#requestDraw();
   });
-  #drawn = '';
   #trouble = '';
   #isSought = false; // the address has asked for this part, which is not yet scrolled to
   #loader = new Loader(() => this.#ownBids.update(this.#requestDraw),
@@ -62,7 +63,6 @@ export class BidReceipts {
     this.#isSought = isSought && !isReturn;
     this.#auctionId = query.get('auction');
     this.#shown = OWN_BIDS_SHOWN;
-    this.#drawn = '';
     this.#loader.start();
   }
 
@@ -85,10 +85,8 @@ export class BidReceipts {
     this.#more.hidden = entries.length <= rows.length;
     this.#all.hidden = this.#auctionId === null;
     setText(this.#status, this.#statusMessage(identity, entries.length));
-    const drawn = JSON.stringify(rows);
-    if (drawn === this.#drawn) return;
-    this.#drawn = drawn;
-    this.#list.replaceChildren(...rows.map((row) => rowOf(row, (bid) => this.#save(bid))));
+    this.#rows.show(rows.map((row) => (
+      keyed(row.hash ?? row.id, rowOf(row, (bid) => this.#save(bid))))));
   }
 
   // Saves the newest signed receipt that confirms the bid. After the end it has the result, too.
