@@ -1,6 +1,7 @@
 // Small controls of the staff's forms.
 
 import { readLocalTime } from '../format/dates.js';
+import { bytesOf } from '../format/text.js';
 import { texts } from '../texts/staff_texts.js';
 import { element } from './element.js';
 import { Field } from './field.js';
@@ -35,6 +36,16 @@ export function select(name, choices) {
 export function check(name, words, defaultChecked = false) {
   const control = element('input', { type: 'checkbox', name, defaultChecked });
   return { control, root: element('label', { className: 'check' }, control, words) };
+}
+
+/**
+ * Returns false after saying that the text, without the blanks around it, has too many bytes.
+ * @param {Field} field
+ * @param {number} most
+ */
+export function checkLength(field, most) {
+  const { length } = bytesOf(field.value.trim());
+  return field.showProblem(length > most ? texts.selling.tooLong : null);
 }
 
 /**

@@ -4,13 +4,14 @@ import {
   changeGuests, lacksLimit, marksComing, readGuests, removeGuest,
 } from '../../connection/guests.js';
 import { formatWhole } from '../../format/locale.js';
-import { select, textInput } from '../../parts/controls.js';
+import { TABLE_BYTES } from '../../limits.js';
+import { checkLength, select, textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
 import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
-import { checkTable, tableField } from './guest_dialog.js';
+import { tableField } from './guest_dialog.js';
 
 /** @typedef {import('../../connection/guests.js').Guest} Guest */
 /** @typedef {import('../../state/sales.js').Sale} Sale */
@@ -51,7 +52,7 @@ export function askToChange(model, sale, guests) {
       const amount = limit.read();
       return amount === undefined ? null : { limit: amount };
     },
-    table: () => (checkTable(table) ? { table: table.value.trim() || null } : null),
+    table: () => (checkLength(table, TABLE_BYTES) ? { table: table.value.trim() || null } : null),
     paddle: () => (first.showProblem(/^\d{1,9}$/.test(first.value.trim()) ? null
       : texts.operators.firstPaddleWanted) ? { paddle: first.value.trim() } : null),
     here: () => {

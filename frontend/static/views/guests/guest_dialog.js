@@ -5,9 +5,8 @@
 import {
   changeGuests, createAccount, lacksLimit, nameAccount, readGuestPage,
 } from '../../connection/guests.js';
-import { bytesOf } from '../../format/text.js';
 import { BIDDER_BYTES, TABLE_BYTES, USUAL_EVENT_SECONDS } from '../../limits.js';
-import { check, textInput } from '../../parts/controls.js';
+import { check, checkLength, textInput } from '../../parts/controls.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { nameProblem } from '../../state/identity.js';
@@ -39,12 +38,6 @@ import { PartyFields } from './party_fields.js';
 /** @param {string} value */
 export function tableField(value) {
   return new Field(texts.guests.table, textInput('table', { value })).sentAs('guests[0].table');
-}
-
-/** @param {Field<HTMLInputElement>} field */
-export function checkTable(field) {
-  return field.showProblem(bytesOf(field.value).length > TABLE_BYTES ? texts.selling.tooLong
-    : null);
 }
 
 /**
@@ -86,7 +79,7 @@ export function askForGuest(model, sale, guest) {
       const areRight = [
         name.showProblem(needsName ? nameProblem(name.value) : null),
         email.check(),
-        paddle.showProblem(paddleProblem(paddle.value.trim())), checkTable(table),
+        paddle.showProblem(paddleProblem(paddle.value.trim())), checkLength(table, TABLE_BYTES),
       ].every(Boolean);
       return !areRight || amount === undefined || party === null ? null : {
         name: name.value.trim(), email: email.firstAddress, paddle: paddle.value.trim(),

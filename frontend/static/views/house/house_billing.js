@@ -1,10 +1,9 @@
 // The fields of the house form that invoices need: address, taxes, bank account and payment link.
 
-import { bytesOf } from '../../format/text.js';
 import {
   ADDRESS_BYTES, HOUSE_NAME_BYTES, INVOICE_TEXT_BYTES, RECEIPT_TEXT_BYTES,
 } from '../../limits.js';
-import { textInput } from '../../parts/controls.js';
+import { checkLength, textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -72,21 +71,18 @@ export class HouseBilling {
 
   /** Returns false after showing the problems. */
   check() {
-    const { address = '', tax_number: number = '', iban, bic, payment_link: link } = this.values;
-    const tooLong = (/** @type {string} */ text, /** @type {number} */ most) => (
-      bytesOf(text).length > most ? texts.selling.tooLong : null);
+    const { iban, bic, payment_link: link } = this.values;
     const fields = this.#fields;
     return [
-      fields.address.showProblem(tooLong(address, ADDRESS_BYTES)),
-      fields.tax_number.showProblem(tooLong(number, HOUSE_NAME_BYTES)),
+      checkLength(fields.address, ADDRESS_BYTES),
+      checkLength(fields.tax_number, HOUSE_NAME_BYTES),
       fields.iban.showProblem(!iban || isIban(iban) ? null : texts.fees.ibanWanted),
       fields.bic.showProblem(!bic || BIC.test(bic) ? null : texts.fees.bicWanted),
-      ...[fields.account_holder, fields.tax_exemption].map((field) => (
-        field.showProblem(tooLong(field.value.trim(), INVOICE_TEXT_BYTES)))),
+      checkLength(fields.account_holder, INVOICE_TEXT_BYTES),
+      checkLength(fields.tax_exemption, INVOICE_TEXT_BYTES),
       fields.payment_link.showProblem(!link || /^https:\/\/[!-~]+$/.test(link)
         ? null : texts.fees.linkWanted),
-      fields.gift_receipt_text.showProblem(
-        tooLong(fields.gift_receipt_text.value.trim(), RECEIPT_TEXT_BYTES)),
+      checkLength(fields.gift_receipt_text, RECEIPT_TEXT_BYTES),
     ].every(Boolean);
   }
 }

@@ -3,10 +3,9 @@
 import { Loader } from '../../connection/loader.js';
 import { readHouse } from '../../connection/reads.js';
 import { write } from '../../connection/writes.js';
-import { bytesOf } from '../../format/text.js';
 import { HOUSE_NAME_BYTES, HOUSE_TEXT_BYTES, PRIVACY_NOTICE_BYTES } from '../../limits.js';
 import { submitButton } from '../../parts/button.js';
-import { textInput } from '../../parts/controls.js';
+import { checkLength, textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { onSubmit } from '../../parts/form.js';
@@ -104,15 +103,13 @@ export class HouseForm {
   }
 
   #check() {
-    const isShort = (field, most) => (
-      field.showProblem(bytesOf(field.value).length > most ? texts.selling.tooLong : null));
     return [
-      isShort(this.#name, HOUSE_NAME_BYTES),
+      checkLength(this.#name, HOUSE_NAME_BYTES),
       this.#logo.check(),
       this.#billing.check(),
       this.#currency.showProblem(/^([A-Za-z]{3})?$/.test(this.#currency.value.trim())
         ? null : texts.selling.currencyWanted),
-      ...[...this.#texts, ...this.#notices].map((field) => isShort(field,
+      ...[...this.#texts, ...this.#notices].map((field) => checkLength(field,
         field.control.name === 'privacy_notice' ? PRIVACY_NOTICE_BYTES : HOUSE_TEXT_BYTES)),
     ].every((isRight) => isRight);
   }

@@ -1,9 +1,8 @@
 // The fields of an item's form that present it to guests.
 
 import { formatMoneyBriefly } from '../../format/locale.js';
-import { bytesOf } from '../../format/text.js';
 import { ITEM_DESCRIPTION_BYTES, ITEM_LEVELS, LEVEL_TEXT_BYTES } from '../../limits.js';
-import { check, textInput } from '../../parts/controls.js';
+import { check, checkLength, textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -63,11 +62,9 @@ export class ItemPresentation {
 
   /** Returns false after showing the problems. */
   check() {
-    const isShort = (/** @type {Field} */ field, /** @type {number} */ most) => (
-      field.showProblem(bytesOf(field.value.trim()).length > most ? texts.selling.tooLong : null));
     return [
-      isShort(this.#story, ITEM_DESCRIPTION_BYTES), this.#picture.check(),
-      ...this.#shown.map((field) => isShort(field, LEVEL_TEXT_BYTES)),
+      checkLength(this.#story, ITEM_DESCRIPTION_BYTES), this.#picture.check(),
+      ...this.#shown.map((field) => checkLength(field, LEVEL_TEXT_BYTES)),
     ].every(Boolean);
   }
 
