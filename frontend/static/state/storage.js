@@ -8,17 +8,18 @@ function folder() {
   return pathname === '/' ? '' : pathname;
 }
 
-export function loadText(key) {
+// storage: 'localStorage' or 'sessionStorage'. Even reading that property may throw.
+export function loadText(key, storage = 'localStorage') {
   try {
-    return localStorage.getItem(key + folder());
+    return globalThis[storage].getItem(key + folder());
   } catch {
     return null;
   }
 }
 
-export function saveText(key, text) {
+export function saveText(key, text, storage = 'localStorage') {
   try {
-    localStorage.setItem(key + folder(), text);
+    globalThis[storage].setItem(key + folder(), text);
   } catch {
     // Storage is full or forbidden.
   }
@@ -43,17 +44,9 @@ export function onStoredByOthers(listener) {
 
 // These two last until the tab is closed.
 export function loadForTab(key) {
-  try {
-    return sessionStorage.getItem(key + folder());
-  } catch {
-    return null;
-  }
+  return loadText(key, 'sessionStorage');
 }
 
 export function saveForTab(key, text) {
-  try {
-    sessionStorage.setItem(key + folder(), text);
-  } catch {
-    // The page works without it.
-  }
+  saveText(key, text, 'sessionStorage');
 }
