@@ -54,5 +54,5 @@ export function validSeats({ seats }) {
  * @param {'good' | 'bad' | 'plain'} tone
  */
 export function mark(textContent, tone) {
-  return element('span', { className: `guest-mark is-${tone}`, textContent });
+  return element('span', { className: `chip guest-mark is-${tone}`, textContent });
 }
