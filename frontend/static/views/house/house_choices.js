@@ -8,13 +8,15 @@ import { LANGUAGES } from '../../texts/texts.js';
 export class HouseChoices {
   // The first option of each field is the server's default.
   #fields = [
-    choice('time_zone', texts.room.timeZone, texts.room.timeZoneHint, timeZones()),
-    choice('language', texts.room.language, texts.room.languageHint, Object.fromEntries(
-      Object.entries(LANGUAGES).map(([tag, { name }]) => [tag, name]))),
-    choice('bidder_names', texts.room.bidderNames, texts.room.bidderNamesHint,
-      { shown: texts.room.namesShown, hidden: texts.room.namesHidden }),
-    choice('staff_sign_in', texts.room.staffSignIn, texts.room.staffSignInHint,
-      { any: texts.room.anyWay, passkey: texts.room.withPasskey }),
+    new Field(texts.room.timeZone, select('time_zone', timeZones()), texts.room.timeZoneHint),
+    new Field(texts.room.language, select('language', Object.fromEntries(
+      Object.entries(LANGUAGES).map(([tag, { name }]) => [tag, name]))), texts.room.languageHint),
+    new Field(texts.room.bidderNames,
+      select('bidder_names', { shown: texts.room.namesShown, hidden: texts.room.namesHidden }),
+      texts.room.bidderNamesHint),
+    new Field(texts.room.staffSignIn,
+      select('staff_sign_in', { any: texts.room.anyWay, passkey: texts.room.withPasskey }),
+      texts.room.staffSignInHint),
   ];
   /** @type {Record<string, string | null>} */
   #profile = {};
@@ -45,17 +47,6 @@ export class HouseChoices {
       .filter(({ name, selectedIndex }) => selectedIndex > 0 || this.#profile[name] !== null)
       .map(({ name, value }) => [name, value]));
   }
-}
-
-/**
- * @param {string} name
- * @param {string} label
- * @param {string} hint
- * @param {Record<string, string>} options their words, by value
- * @returns {Field<HTMLSelectElement>}
- */
-function choice(name, label, hint, options) {
-  return new Field(label, select(name, options), hint);
 }
 
 function ownZone() {

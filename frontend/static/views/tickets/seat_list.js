@@ -29,8 +29,10 @@ export class SeatList {
   draw(sale, seats) {
     this.#rows.show(seats.map((seat, i) => {
       const action = seat.name ? texts.room.edit : texts.tickets.add;
-      const edit = button(action, () => this.#edit(sale, seat), 'text-button',
-        { name: 'edit', ariaLabel: texts.tickets.ofSeat({ action, number: i + 1 }) });
+      const edit = button(action, async () => {
+        if (await askForSeat(sale, seat, seat.item_name) !== null) await this.#onSaved();
+      }, 'text-button',
+      { name: 'edit', ariaLabel: texts.tickets.ofSeat({ action, number: i + 1 }) });
       const facts = [seat.item_name, seat.answer,
         seat.state === 'unpaid' && texts.mine.toPay, seat.arrived && texts.tickets.arrived,
       ].filter(Boolean).join(' · ');
@@ -62,13 +64,5 @@ export class SeatList {
     };
     return element('form', { className: 'seat-question' },
       new Field(question.text, answerControl(question.choices ?? [], '')).root, save);
-  }
-
-  /**
-   * @param {Api.Sale} sale
-   * @param {Api.Seat} seat
-   */
-  async #edit(sale, seat) {
-    if (await askForSeat(sale, seat, seat.item_name) !== null) await this.#onSaved();
   }
 }
