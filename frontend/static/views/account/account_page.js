@@ -36,7 +36,7 @@ export class AccountPage {
   #recovery = element('section', { className: 'panel' },
     element('h3', { textContent: texts.account.recovery }),
     element('p', { className: 'note', textContent: texts.account.recoveryHint }),
-    element('div', { className: 'join-choices' }, element('a', {
+    element('div', { className: 'row join-choices' }, element('a', {
       className: 'button', href: '#/operators/recovery', textContent: texts.account.printRecovery,
     })));
   #signIn;
@@ -128,7 +128,7 @@ export class AccountPage {
     const everywhere = submitButton(texts.account.signOutEverywhere, 'button');
     return new RequestForm('stacked-form', [
       element('p', { className: 'note', textContent: texts.account.everywhereHint }),
-      element('div', { className: 'join-choices' }, here, everywhere),
+      element('div', { className: 'row join-choices' }, here, everywhere),
     ], async (status, { submitter }) => {
       if (!await confirmSignOut()) return;
       status.follow((onRetry) => signOut(this.#identity, submitter === everywhere, onRetry), () => {

@@ -32,7 +32,7 @@ export class CardPage {
   #submit = guarded(submitButton(''));
   #end = button(texts.card.end, () => this.#send(0));
   #form = element('form', { className: 'stacked-form', noValidate: true }, this.#amount.root,
-    this.#promise, element('div', { className: 'join-choices' }, this.#submit, this.#end),
+    this.#promise, element('div', { className: 'row join-choices' }, this.#submit, this.#end),
     statusLine());
   #status = new FormStatus(this.#form);
   #goOn = element('a', { className: 'button', textContent: texts.account.goOn });
@@ -49,7 +49,7 @@ export class CardPage {
     });
     this.root = element('div', { className: 'view narrow-view card-view' }, this.#sale,
       element('h2', { className: 'page-title', textContent: this.title }), this.#lead,
-      element('div', { className: 'join-choices' }, this.#signIn, this.#goOn), this.#form,
+      element('div', { className: 'row join-choices' }, this.#signIn, this.#goOn), this.#form,
       this.#panel.root);
   }
 

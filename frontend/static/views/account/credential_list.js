@@ -40,8 +40,8 @@ export class CredentialList {
     if (this.#credentials === null) return;
     const rows = this.#credentials.map((credential) => (
       keyed(credential.id, this.row(credential, this.#words(credential)))));
-    if (rows.length === 0) rows.push(keyed('none', element('li', {}, texts.account.none)));
-    this.#rows.show(rows);
+    const none = keyed('none', element('li', { className: 'row' }, texts.account.none));
+    this.#rows.show(rows.length === 0 ? [none] : rows);
   }
 
   row(credential, words) {
@@ -58,7 +58,7 @@ export class CredentialList {
 
 // revoke(onRetry) sends the request. status: a FormStatus.
 export function credentialRow(words, status, revoke) {
-  return element('li', {}, element('span', { textContent: words }),
+  return element('li', { className: 'row' }, element('span', { textContent: words }),
     button(texts.account.revoke, () => status.follow(revoke, () => texts.account.revoked),
       'button button-quiet', { ariaLabel: texts.account.revokeThis({ what: words }) }));
 }

@@ -33,7 +33,7 @@ export class SavedCardPanel {
    */
   constructor(model, returnHash) {
     this.#model = model;
-    this.#actions = element('div', { className: 'join-choices' },
+    this.#actions = element('div', { className: 'row join-choices' },
       button(texts.card.replace, () => this.#status.follow(
         (/** @type {OnRetry} */ onRetry) => goToSaveCard(returnHash(), onRetry), () => '')),
       button(texts.card.remove, () => this.#remove()));

@@ -45,7 +45,7 @@ export class SessionList extends CredentialList {
    * @returns {HTMLElement}
    */
   row(session, words) {
-    return element('li', {}, element('span', { textContent: words }),
+    return element('li', { className: 'row' }, element('span', { textContent: words }),
       button(texts.account.end, () => this.#end(session), 'button button-quiet',
         { ariaLabel: texts.account.endThis({ what: words }) }));
   }

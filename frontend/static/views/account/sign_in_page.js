@@ -74,7 +74,7 @@ export class SignInPage {
     this.#ways = new SignInWays(identity, () => this.#leave(), () => this.draw());
     this.#content = element('div', {}, this.#heading, this.#failure, this.#words,
       this.#form.root, this.#ways.root, this.#forGuests, this.#forOperators,
-      element('div', { className: 'join-choices' }, this.#continue, this.#useLink));
+      element('div', { className: 'row join-choices' }, this.#continue, this.#useLink));
     this.root = element('div', { className: 'view narrow-view welcome' }, this.#content,
       this.#ways.code.root);
   }

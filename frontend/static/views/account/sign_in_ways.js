@@ -30,7 +30,7 @@ export class SignInWays {
     this.#onSignedIn = onSignedIn;
     this.code = new CodeScreen(identity, this.#address.control, onChange, onSignedIn);
     this.root = element('div', { className: 'sign-in-ways' }, this.#email, this.#passkey,
-      element('div', { className: 'join-choices' }, this.#provider));
+      element('div', { className: 'row join-choices' }, this.#provider));
   }
 
   // isOffered: false hides all ways. The staff's mails have only a link, and no code.
