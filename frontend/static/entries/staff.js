@@ -23,7 +23,6 @@ export { AuctioneerPage } from '../views/live/auctioneer_page.js';
 export { OrdersPage } from '../views/orders/orders_page.js';
 export { SaleItemsPage } from '../views/orders/sale_items_page.js';
 export { OverviewPage } from '../views/overview/overview_page.js';
-export { ParcelsPage } from '../views/parcels/parcels_page.js';
 export { PeoplePage } from '../views/people/people_page.js';
 export { CardsPage } from '../views/printing/cards_page.js';
 export { GuestSheetPage } from '../views/printing/guest_sheet_page.js';

@@ -35,6 +35,8 @@ declare module '*/reads.js' {
   function readTaggedAuction(id: string): Promise<{ auction: AuctionWithBids; tag: string | null }>;
   function readLeanAuction(id: string): Promise<Api.Auction>;
   function readSale(id: string): Promise<With<Api.Sale, 'terms'>>;
+  function readSettlement(saleId: string | null):
+    Promise<{ bidder: string; lots: Api.SettledLot[] }[]>;
   function readCodes(paths: string[]): Promise<{ path: string; link: string; qr: Api.QrCode }[]>;
   function readAccounts(): Promise<Account[]>;
 }
@@ -109,8 +111,8 @@ declare module '*/writes.js' {
     answer: WithLot & { results?: { response?: WithLot }[] };
   };
   function onWritten(listener: (written: Written) => Promise<void>): void;
-  function changeAuction(auctionId: string, action: 'close' | 'cancel' | 'retract',
-    fields: Api.Bidder, onRetry: () => void): Promise<Api.OneAuction>;
+  function changeAuction(auctionId: string, action: 'close' | 'cancel' | 'retract' | 'offer',
+    fields: Api.Bidder & { price?: number }, onRetry: () => void): Promise<Api.OneAuction>;
   function auctionPath(auctionId: string): string;
   function salePath(saleId: string): string;
   function partyKey(party: string | number): string;

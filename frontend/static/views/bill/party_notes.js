@@ -4,7 +4,7 @@ import { formatWhole } from '../../format/locale.js';
 import { LOTS_IN_QUESTION } from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
-import { partyHash, saleHash } from '../frame/page_sale.js';
+import { partyHash } from '../frame/page_sale.js';
 import { lineWords, moneyOf } from '../settlement/bill_tables.js';
 import { caseWords } from './card_cases.js';
 
@@ -21,7 +21,6 @@ export function buyerNotes(invoice) {
     open ? texts.checkout.consignedOpen({ count: formatWhole(open) }) : '',
   ].filter(Boolean).join(' · ');
   return [
-    deliveryNote(invoice),
     invoice.card_page_open && invoice.balance > 0 ? texts.paying.pageOpen : '',
     invoice.payments.some(({ test }) => test) ? texts.paying.hasTestPayments : '',
     ...(isClear ? [] : cases.map((one) => caseWords(one, currency))),
@@ -31,18 +30,6 @@ export function buyerNotes(invoice) {
     asConsignor
       && linkTo('consignors', invoice, texts.checkout.asConsignor({ state: asConsignor })),
   ].filter(Boolean);
-}
-
-/** @param {Invoice} invoice */
-function deliveryNote({ sale_id: sale, delivery }) {
-  /** @type {Partial<Record<Api.DeliveryState, string>>} */
-  const words = {
-    unchosen: texts.parcels.needsChoice, needs_postage: texts.parcels.needsPostage,
-    to_send: texts.parcels.bySending,
-  };
-  const textContent = delivery && words[delivery.state];
-  const href = saleHash(sale, 'parcels');
-  return textContent ? element('a', { className: 'lone-link', href, textContent }) : '';
 }
 
 /** @param {Statement} statement */

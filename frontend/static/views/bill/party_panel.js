@@ -155,12 +155,18 @@ export class PartyPanel {
     this.more.replaceChildren();
   }
 
-  /** @param {Party[]} parties the newest sums */
+  /** Call it after a change that has not gone through act(). */
+  refresh() {
+    this.listener.changed();
+    this.readAgain(true);
+  }
+
+  /** @param {Party[]} parties the newest sums and deliveries */
   async compareWith(parties) {
     const before = this.shown;
     const listed = parties.find(({ bidder }) => bidder === before?.paper.bidder);
     if (before === null || listed === undefined || this.#actions > 0) return;
-    if (listed.total === before.paper.total && listed.paid === before.paper.paid) return;
+    if (summaryOf(listed) === summaryOf(before.paper)) return;
     if (!await this.readAgain(false) || this.shown?.tag === before.tag) return;
     if (!this.#showArrival(before.paper)) {
       this.#status.show(texts.checkout.changedElsewhere, 'refused');
@@ -337,7 +343,7 @@ export class PartyPanel {
       ? [notes.length > 0 ? texts.checkout.nothingDue : done]
       : [element('small', {}, owes ? texts.checkout.toPay : texts.checkout.toPayOut), ' ',
         element('b', {}, moneyOf(Math.abs(balance), currency))]);
-    this.#notes.replaceChildren(...notes.map((note) => element('li', {}, note)));
+    replaceKeepingFocus(this.#notes, ...notes.map((note) => element('li', {}, note)));
     replaceKeepingFocus(this.#cardNotes, ...kind.cardNotes?.(paper) ?? []);
     const undoButton = (/** @type {Api.Payment} */ entry) => (!kind.mayPay() ? ''
       : this.dialogButton(texts.checkout.undo, 'undo', () => askToUndo(paper, entry)));
@@ -348,6 +354,11 @@ export class PartyPanel {
     replaceKeepingFocus(this.more,
       ...documentButtons(this, paper, isBlank(paper)), ...kind.actions(paper, path));
   }
+}
+
+/** @param {Party & Pick<Api.Invoice, 'delivery'>} party */
+function summaryOf({ total, paid, delivery }) {
+  return JSON.stringify([total, paid, delivery]);
 }
 
 /** @param {Paper} paper */

@@ -5,9 +5,10 @@
 import { changePaper, markLots } from '../../connection/staff_requests.js';
 import { opened } from '../../parts/confirmation.js';
 import { button, check } from '../../parts/controls.js';
-import { element } from '../../parts/element.js';
+import { element, setText } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
-import { saleHash } from '../frame/page_sale.js';
+import { printLabels } from '../parcels/parcel_labels.js';
+import { parcelChip, parcelNote } from '../parcels/parcel_note.js';
 import { moneyOf, partyWords, paymentsTable } from '../settlement/bill_tables.js';
 import { giftReceiptsOf, showGiftReceipts } from '../settlement/gift_receipt.js';
 import { invoicePage, invoicePages, letter, printPapers } from '../settlement/papers.js';
@@ -23,6 +24,7 @@ import { PartyPage } from './party_page.js';
 import {
   askForCardRefund, askForDeposit, askForRefund, refundablePayments,
 } from '../bill/payment_dialogs.js';
+import { OfferList } from './offers.js';
 import { OpenBills } from './open_bills.js';
 
 /** @typedef {Party & Pick<Api.Invoice, 'overview' | 'delivery'>} Listed */
@@ -34,15 +36,19 @@ const FILTERS = {
     Boolean(overview?.uncollected_lots) && delivery?.method !== 'deliver')],
   send: [texts.checkout.toSend, ({ delivery }) => (
     delivery?.state === 'needs_postage' || delivery?.state === 'to_send')],
+  unchosen: [texts.parcels.unchosen, ({ delivery }) => delivery?.state === 'unchosen'],
+  sent: [texts.parcels.sent, ({ delivery }) => Boolean(delivery?.parcels.length)],
 };
 
 /** @extends {PartyPage<Invoice>} */
 export class BuyersPage extends PartyPage {
   #model;
   #openBills;
-  #byWinner = element('a', { className: 'button' }, texts.settlement.byWinner);
+  #offers;
+  /** @type {Api.Invoice[]} without their lines */
+  #invoices = [];
   #csv = element('a', { className: 'button', download: 'settlement.csv' }, texts.settlement.csv);
-  #parcels = element('a', { className: 'button' }, texts.parcels.title);
+  #labels = button('', () => printLabels(this.#invoices.filter(isReadyToSend), this.#model.house));
 
   /** @param {Model} model */
   constructor(model) {
@@ -54,7 +60,9 @@ export class BuyersPage extends PartyPage {
       page: 'checkout', list: 'invoices', title: texts.checkout.buyers, party: texts.checkout.buyer,
       none: texts.checkout.noBuyers, issueAll: texts.checkout.issueAll, mayPay: () => true,
       progress: texts.checkout.progress, methods: ['cash', 'card', 'transfer', 'cheque', 'other'],
-      options: [collects, prints], notes: buyerNotes, filters: FILTERS,
+      options: [collects, prints], filters: FILTERS,
+      notes: (invoice) => (
+        [...parcelNote(this.panel, invoice, this.#invoices), ...buyerNotes(invoice)]),
       describe: (invoices) => this.#describe(/** @type {Api.Invoice[]} */ (invoices)),
       doubts: (invoice) => (invoice.balance < 0 && refundablePayments(invoice).length > 0
         ? [texts.paying.recordsOnly] : []),
@@ -96,25 +104,32 @@ export class BuyersPage extends PartyPage {
       if (areOutdated) this.refresh();
       this.drawList();
     });
+    this.#offers = new OfferList(model);
     this.list.append(this.#openBills.root);
-    this.files.append(this.#csv, this.#byWinner);
-    this.actions.lastElementChild?.before(this.#parcels);
+    this.list.firstElementChild?.append(this.#offers.root);
+    this.files.append(this.#labels, this.#csv);
+  }
+
+  /** @param {import('../frame/page_sale.js').Address} address */
+  open(address) {
+    this.#csv.href = `api/settlement?format=csv&sale_id=${address.saleId}`;
+    this.#offers.open(address.saleId, address.query.get('show') === 'offers');
+    return super.open(address);
   }
 
   /** @param {Api.Invoice[]} invoices */
   #describe(invoices) {
-    const id = this.sale?.id ?? null;
-    this.#byWinner.href = saleHash(id, 'settlement');
-    this.#csv.href = `api/settlement?format=csv&sale_id=${id}`;
-    this.#parcels.href = saleHash(id, 'parcels');
-    this.#parcels.hidden = this.panel.shown !== null || !this.sale?.delivery;
+    this.#invoices = invoices;
+    const count = invoices.filter(isReadyToSend).length;
+    setText(this.#labels, texts.parcels.print({ count }));
+    this.#labels.hidden = count === 0;
     const steps = this.#openBills.draw(invoices.length === 0 ? null : this.sale, invoices);
-    return (/** @type {Listed} */ { bidder, overview }) => {
+    return (/** @type {Listed} */ { bidder, overview, delivery }) => {
       const { lots = 0, gifts = 0 } = overview ?? {};
       const { problem, state } = steps.get(bidder) ?? {};
       const detail = [lots && texts.checkout.lots({ count: lots }),
         gifts && texts.checkout.gifts({ count: gifts }), problem].filter(Boolean).join(' · ');
-      return { detail, state };
+      return { detail, state: parcelChip(delivery) ?? state };
     };
   }
 
@@ -218,6 +233,11 @@ function pagesOf(invoice, model) {
     title: texts.paying.depositPaper, paper: invoice, to: invoice,
     facts: [[texts.invoice.reference, invoice.reference]],
   }, paymentsTable(invoice, model))];
+}
+
+/** @param {Api.Invoice} invoice */
+function isReadyToSend({ delivery, balance }) {
+  return delivery?.state === 'to_send' && balance <= 0;
 }
 
 /** @param {Paper} invoice */

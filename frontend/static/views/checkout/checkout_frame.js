@@ -17,19 +17,19 @@ export class CheckoutFrame {
   /** @type {Loader<Record<string, Answer>>} */
   #loader;
 
-  /** Holds the page's content. It is hidden if the page needs a sale and the address has none. */
+  /** Holds the page's content. It is hidden if the address has no sale. */
   body = element('div');
   root = element('div', { className: 'view sheet checkout' }, this.#note, this.body);
 
   /**
    * @param {Model} model
-   * @param {{member?: string, query?: string, lists?: string[],
+   * @param {{member: string, query?: string, lists?: string[],
    *   show: (answer: Answer | null) => void}} source lists: as for readList().
-   *   member: the last part of the path, and the member of its answer; without it nothing is
-   *   polled. show() is called when the answer changes, and with null when the sale does.
+   *   member: the last part of the path, and the member of its answer. show() is called when
+   *   the answer changes, and with null when the sale does.
    */
   constructor(model, source) {
-    const { member = '', query = '', lists, show } = source;
+    const { member, query = '', lists, show } = source;
     this.#source = source;
     this.#loader = new Loader(answerAt((id) => `${salePath(id)}/${member}${query}`,
       (answer) => typeof answer[member] === 'object', lists), {
@@ -47,8 +47,8 @@ export class CheckoutFrame {
   /** @param {import('../frame/page_sale.js').Address} address */
   open(address) {
     this.#sale.open(address);
-    if (this.#source.member !== undefined) this.#loader.start(address.saleId);
-    this.body.hidden = address.saleId === null && this.#source.member !== undefined;
+    this.#loader.start(address.saleId);
+    this.body.hidden = address.saleId === null;
     if (this.body.hidden) setText(this.#note, texts.checkout.noSale);
   }
 

@@ -136,6 +136,10 @@ export class PartyPage {
     queueMicrotask(() => this.#goToSearch());
     this.#frame.open(address);
     this.#wantedFilter = address.query.get('show') ?? '';
+    if (this.#wantedFilter && this.#parties) {
+      this.#filter.chooseFirst([this.#wantedFilter], this.#parties);
+      this.drawList();
+    }
     const party = address.query.get('party');
     if (party === null || address.saleId === null) return;
     replaceHash(saleHash(address.saleId, this.#kind.page));

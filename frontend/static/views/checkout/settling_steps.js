@@ -76,9 +76,8 @@ export function stepFor(invoice, card, charge, { chargesAgreedParts, hasMail, no
  * @param {number} now
  * @returns {Step['state']}
  */
-function stateOf({ overview, delivery, currency }, card, charge, now) {
+function stateOf({ overview, currency }, card, charge, now) {
   if (charge?.status === 'pending') return [texts.charging.pending, 'chip'];
-  if (delivery?.state === 'needs_postage') return [texts.parcels.setPostage, 'chip'];
   if (card?.obstacle === null) return [texts.checkout.savedCard, 'chip is-good'];
   if (card && hasAgreedPart(card)) {
     return [texts.charging.agreedTo({ amount: formatMoneyBriefly(card.part ?? 0, currency) }),

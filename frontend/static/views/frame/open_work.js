@@ -126,6 +126,7 @@ export class OpenWorkList {
     const sum = amount === 0 ? '' : formatMoneyBriefly(amount, sale.currency);
     /** @type {(page: string, parameters?: Record<string, string | null>) => string | null} */
     const inSale = (page, parameters) => (isAtDesk ? saleHash(sale.id, page, parameters) : null);
+    const bills = (/** @type {string} */ show) => inSale('checkout', { show });
     const credits = isAtDesk ? hashOf(['operators', 'credits']) : null;
     /** @type {(words: string, action: string, href: string | null, detail?: string) => Row[]} */
     const row = (words, action, href, detail = sum) => [{ words, action, href, detail }];
@@ -150,20 +151,19 @@ export class OpenWorkList {
       case 'waiting_guest':
         return row(texts.work.waiting({ count }), texts.work.approve, inSale('guests'));
       case 'open_offer':
-        return row(texts.work.openOffers({ count }), texts.work.see, inSale('settlement'),
+        return row(texts.work.openOffers({ count }), texts.work.see, bills('offers'),
           offerWords(offers, count, sum));
       case 'below_reserve':
         return row(texts.work.belowReserve({ count }), texts.work.makeOffer,
-          isOperator ? inSale('settlement') : null, offerWords(offers, count, sum));
+          isOperator ? bills('offers') : null, offerWords(offers, count, sum));
       case 'delivery_unchosen':
-        return row(texts.parcels.unchosenCount({ count }), texts.work.check, inSale('parcels'));
+        return row(texts.parcels.unchosenCount({ count }), texts.work.check, bills('unchosen'));
       case 'postage':
-        return row(texts.parcels.postageCount({ count }), texts.parcels.setPostage,
-          inSale('parcels'));
+        return row(texts.parcels.postageCount({ count }), texts.parcels.setPostage, bills('send'));
       case 'address_changed':
-        return row(texts.parcels.movedCount({ count }), texts.work.check, inSale('parcels'));
+        return row(texts.parcels.movedCount({ count }), texts.work.check, bills('send'));
       case 'unsent_parcel':
-        return row(texts.parcels.unsentCount({ count }), texts.parcels.sendAll, inSale('parcels'));
+        return row(texts.parcels.unsentCount({ count }), texts.parcels.sendAll, bills('send'));
       case 'pending_charge':
         return row(texts.work.pendingCharges({ count }), texts.work.check, inSale('checkout'));
       case 'failed_charge':
@@ -171,8 +171,7 @@ export class OpenWorkList {
       case 'unpaid':
         return row(texts.work.unpaid({ count }), texts.staff.takePayments, inSale('checkout'));
       case 'uncollected':
-        return row(texts.work.uncollected({ count }), texts.work.handOver,
-          inSale('checkout', { show: 'collect' }));
+        return row(texts.work.uncollected({ count }), texts.work.handOver, bills('collect'));
       case 'unpaid_consignor':
         return row(texts.work.unpaidConsignors({ count }), texts.work.payOut, inSale('consignors'));
       case 'credit':

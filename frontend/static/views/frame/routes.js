@@ -10,10 +10,16 @@ import { likeliestSale } from './sale_field.js';
  * @property {string} key of STAFF_PAGES
  * @property {string | null | undefined} saleId undefined if the path has none
  * @property {string[]} rest
+ * @property {Record<string, string>} [parameters] are added to those of the address
  */
 
-/** Pages of earlier releases that are now a part of another page. */
-const MERGED = new Map([['charges', 'checkout']]);
+/**
+ * Pages of earlier releases that are now a part of another page.
+ * @type {Map<string, import('./staff_pages.js').Substitute>}
+ */
+const MERGED = new Map([
+  ['charges', { key: 'checkout' }], ['parcels', { key: 'checkout', parameters: { show: 'send' } }],
+]);
 
 /**
  * @param {string[]} path
@@ -21,19 +27,22 @@ const MERGED = new Map([['charges', 'checkout']]);
  * @returns {Route}
  */
 export function routeOf(path, identity) {
-  const [first, second = '', third, fourth = ''] = path.map((part) => MERGED.get(part) ?? part);
+  const parts = path.map((part) => MERGED.get(part)?.key ?? part);
+  const [first, second = '', third, fourth = ''] = parts;
+  const { parameters } = MERGED.get(path[3] ?? path[1]) ?? {};
   if (first === 'sell') return { key: 'sell', saleId: undefined, rest: path.slice(1) };
   if (second === 'sales' && third === 'new') return { key: 'new', saleId: undefined, rest: [] };
   if (second === 'sales' && third !== undefined) {
     const isOfSale = Object.hasOwn(STAFF_PAGES, fourth) && STAFF_PAGES[fourth].group !== 'house';
     const saleId = third === NO_SALE ? null : third;
-    return withSale({ key: isOfSale ? fourth : 'overview', saleId, rest: path.slice(4) }, saleId);
+    const key = isOfSale ? fourth : 'overview';
+    return withSale({ key, saleId, rest: path.slice(4), parameters }, saleId);
   }
   const keys = Object.keys(STAFF_PAGES);
   const key = keys.find((one) => STAFF_PAGES[one].former === second)
     ?? keys.find((one) => one === second)
     ?? ['sales', 'desk'].find((one) => STAFF_PAGES[one].may(identity)) ?? 'status';
-  return { key, saleId: undefined, rest: path.slice(2) };
+  return { key, saleId: undefined, rest: path.slice(2), parameters };
 }
 
 /**
@@ -41,9 +50,10 @@ export function routeOf(path, identity) {
  * @param {string | null} saleId
  * @returns {Route & {saleId: string | null}}
  */
-export function withSale({ key, rest }, saleId) {
-  const substitute = saleId === null ? STAFF_PAGES[key].withoutSale : undefined;
-  return substitute === undefined ? { key, saleId, rest } : { key: substitute, saleId, rest: [] };
+export function withSale(route, saleId) {
+  const { withoutSale, inSale } = STAFF_PAGES[route.key];
+  if (saleId === null && withoutSale) return { key: withoutSale, saleId, rest: [] };
+  return { ...route, saleId, ...saleId !== null && route.rest.length === 0 && inSale };
 }
 
 /**

@@ -98,9 +98,9 @@ export class StaffFrame {
       const chosen = this.#chosen === null ? NO_SALE : this.#chosen ?? null;
       return { ...address, saleId: saleFor(asked.key, wanted ?? chosen, sales.all), rest: [] };
     }
-    const { key, saleId, rest } = withSale(asked,
+    const { key, saleId, rest, parameters: added } = withSale(asked,
       asked.saleId === undefined ? saleFor(asked.key, wanted, sales.all) : asked.saleId);
-    const whole = saleHash(saleId, [key, ...rest].join('/'), parameters);
+    const whole = saleHash(saleId, [key, ...rest].join('/'), { ...added, ...parameters });
     if (isCurrent() && location.hash === hash) replaceHash(whole);
     return { ...addressIn(whole), saleId, rest };
   }

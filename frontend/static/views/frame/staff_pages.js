@@ -6,6 +6,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { RUNNING } from './sale_field.js';
 
 /** @typedef {import('../../state/pages.js').Right} Right */
+/** @typedef {{key: string, parameters?: Record<string, string>}} Substitute */
 /**
  * @typedef {object} StaffPage
  * @property {string} name in the sidebar, the heading and the title
@@ -19,6 +20,7 @@ import { RUNNING } from './sale_field.js';
  * @property {(sale: Api.Sale | null, model: Model) => boolean} [applies] false hides it in the
  *   sidebar, but its address still works
  * @property {string} [withoutSale] the page that takes its place for the lots without a sale
+ * @property {Substitute} [inSale] takes its place in a sale, unless the address has further parts
  * @property {string[]} [states] an address without a sale leads to the newest sale in the first of
  *   these states that any sale has
  * @property {(sale: Api.Sale) => boolean} [fits] such sales come before all others in that choice
@@ -198,17 +200,13 @@ export const STAFF_PAGES = {
   },
 
   checkout: {
-    name: texts.checkout.title, view: 'BuyersPage', styles: BILLS, may: desk, group: 'settle',
-    help: OF_BILLS, applies: isSale, withoutSale: 'settlement',
-  },
-  parcels: {
-    name: texts.parcels.title, view: 'ParcelsPage', styles: [...BILLS, 'parcels'], may: desk,
-    group: 'settle', help: 'delivery.html', applies: (sale) => Boolean(sale?.delivery),
-    withoutSale: 'settlement', under: 'checkout',
+    name: texts.checkout.title, view: 'BuyersPage', styles: [...BILLS, 'parcels'], may: desk,
+    group: 'settle', help: OF_BILLS, applies: isSale, withoutSale: 'settlement',
   },
   settlement: {
     name: texts.settlement.title, view: 'SettlementPage', styles: BILLS, may: desk, group: 'settle',
     help: 'checkout.html#handing-lots-over', under: 'checkout',
+    inSale: { key: 'checkout', parameters: { show: 'offers' } },
   },
   consignors: {
     name: texts.checkout.consignors, view: 'ConsignorsPage', styles: [...BILLS, 'tiers'], may: desk,

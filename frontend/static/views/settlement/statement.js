@@ -42,7 +42,7 @@ export function sumWords(lots) {
 }
 
 // With the number in the catalogue.
-export function titleOf({ auction_id: id, name, lot_number: inSale }, store) {
+export function titleOf({ auction_id: id, name, lot_number: inSale = '' }, store) {
   const number = inSale || lotNumberOf(store.auction(id) ?? {});
   return number === '' ? name : `${number}. ${name}`;
 }

@@ -1,0 +1,108 @@
+// Offers an unpaid or unsold lot to its next bidder.
+
+import { Loader } from '../../connection/loader.js';
+import { readSettlement } from '../../connection/reads.js';
+import { changeAuction } from '../../connection/writes.js';
+import { formatForField } from '../../format/amounts.js';
+import { formatWhole } from '../../format/locale.js';
+import { INVOICES_POLL_MS } from '../../limits.js';
+import { AmountField } from '../../parts/amount_field.js';
+import { button } from '../../parts/button.js';
+import { element } from '../../parts/element.js';
+import { dueWords } from '../../parts/fee_words.js';
+import { fold } from '../../parts/fold.js';
+import { askAndSend } from '../../parts/form_dialog.js';
+import { dataText, Table } from '../../parts/table.js';
+import { displayName } from '../../state/account_names.js';
+import { isPaid } from '../../state/settlement.js';
+import { texts } from '../../texts/staff_texts.js';
+import { confirmPrice } from '../corrections/reserve_question.js';
+import { titleOf } from '../settlement/statement.js';
+
+/** @typedef {{bidder: string, lots: Api.SettledLot[]}} Winner bidder '': the unsold lots */
+
+/** The lots of a sale that are on offer, or can be offered. It reads them while it is unfolded. */
+export class OfferList {
+  #model;
+  /** @type {string | null} */
+  #saleId = null;
+  #table = new Table(texts.settlement.offers,
+    [{ name: texts.settlement.lot, isHeader: true }, { name: texts.settlement.next }]);
+  #none = element('p', { className: 'empty' }, texts.settlement.noOffers);
+  /** @type {Loader<Winner[]>} */
+  #loader = new Loader(readSettlement, { pauseMs: INVOICES_POLL_MS, onData: () => this.#draw() });
+  root = fold(texts.settlement.offers, this.#table.root, this.#none);
+
+  /** @param {Model} model */
+  constructor(model) {
+    this.#model = model;
+    this.root.addEventListener('toggle', () => this.open(this.#saleId, this.root.open));
+  }
+
+  /**
+   * @param {string | null} saleId
+   * @param {boolean} isUnfolded
+   */
+  open(saleId, isUnfolded) {
+    this.#saleId = saleId;
+    this.root.open = isUnfolded;
+    this.#loader.follow(isUnfolded ? saleId : null);
+    this.#draw();
+  }
+
+  #draw() {
+    const rows = (this.#loader.data ?? []).flatMap(({ bidder, lots }) => lots.flatMap((lot) => {
+      const offer = offerOf(lot, bidder, this.#model, () => this.#loader.refresh());
+      return offer === '' ? [] : this.#table.row(lot.auction_id,
+        [dataText(`${titleOf(lot, this.#model.store)} · ${resultOf(lot, bidder)}`), offer]);
+    }));
+    this.#table.show(rows);
+    this.#table.root.hidden = rows.length === 0;
+    this.#none.hidden = rows.length > 0 || this.#loader.data === null;
+  }
+}
+
+/**
+ * @param {Api.SettledLot} lot
+ * @param {string} winner
+ */
+function resultOf(lot, winner) {
+  return lot.price === undefined || winner === '' ? texts.settlement.unsold
+    : texts.bid.soldTo({ name: displayName(winner, lot.sale_id), price: dueWords(lot, lot.price) });
+}
+
+/**
+ * The lot's offer to another bidder in words, a button that makes one, or ''.
+ * @param {Api.SettledLot} lot
+ * @param {string} winner
+ * @param {Model} model
+ * @param {() => void} onChange
+ */
+export function offerOf(lot, winner, { identity, store }, onChange) {
+  const { settlement, next_offer: next, currency = null } = lot;
+  const offer = settlement?.offer;
+  const nameOf = (/** @type {string} */ bidder) => displayName(bidder, lot.sale_id);
+  if (offer !== undefined && offer.answer === undefined && next === undefined) {
+    return dataText(texts.settlement.isOffered(
+      { name: nameOf(offer.bidder), price: dueWords(lot, offer.price) }));
+  }
+  if (next === undefined || isPaid(lot) || !identity.isOperator) return '';
+  const name = nameOf(next.bidder);
+  return button(texts.settlement.offerTo({ name, price: dueWords(lot, next.price) }), () => {
+    const { units = 1 } = lot;
+    const field = new AmountField(texts.settlement.price, {
+      name: 'price', value: formatForField(next.price, currency),
+    }, units > 1 ? texts.settlement.perUnit({ units: formatWhole(units) }) : '');
+    return askAndSend({
+      title: texts.settlement.offerTitle({ name }), action: texts.settlement.offer,
+      content: [titleOf(lot, store), resultOf(lot, winner), texts.settlement.offerHint, field.root],
+      read: () => field.read({ currency }) ?? null,
+      send: async (price, onRetry, status) => {
+        if (!await confirmPrice(lot.auction_id, price, currency, status)) return null;
+        return changeAuction(lot.auction_id, 'offer', {
+          bidder: next.bidder, price: price === next.price ? undefined : price,
+        }, onRetry);
+      },
+    }).then(onChange);
+  }, 'link-button');
+}
