@@ -32,7 +32,6 @@ export { PosterPage } from '../views/printing/poster_page.js';
 export { RecoveryPage } from '../views/printing/recovery_page.js';
 export { RestorePage } from '../views/restore/restore_page.js';
 export { ScreenPage } from '../views/room/screen_page.js';
-export { AnnouncementForm } from '../views/sales/announcement_form.js';
 export { PrintPage, ScreensPage } from '../views/sales/link_pages.js';
 export { LotsPage } from '../views/sales/lots_page.js';
 export { SaleForm } from '../views/sales/sale_form.js';

@@ -24,11 +24,11 @@ export class FormGroups {
   }
 
   /**
-   * @param {HTMLElement} field identifies its group
-   * @param {boolean} isOpen
+   * @param {HTMLElement} field
+   * @returns {HTMLDetailsElement} its group
    */
-  unfold(field, isOpen) {
-    for (const { root } of this.#groups) if (root.contains(field)) root.open = isOpen;
+  around(field) {
+    return this.#groups.filter(({ root }) => root.contains(field))[0].root;
   }
 
   /** Call it after filling the fields. */

@@ -19,6 +19,7 @@ import { likeliestSale } from './sale_field.js';
  */
 const MERGED = new Map([
   ['charges', { key: 'checkout' }], ['parcels', { key: 'checkout', parameters: { show: 'send' } }],
+  ['page', { key: 'edit', parameters: { show: 'page' } }],
 ]);
 
 /**

@@ -85,6 +85,7 @@ function hasConsignors(sale, { store }) {
 
 const LISTS = ['tables', 'sales', 'items'];
 const BILLS = ['tables', 'invoices', 'folds'];
+const SALE_FORM = ['forms', 'tiers', 'folds', 'announcement'];
 const GUIDE = 'running-a-sale.html';
 const OF_LOTS = `${GUIDE}#2-enter-the-sale-and-its-lots`;
 const OF_GUESTS = 'guest-list.html';
@@ -105,13 +106,8 @@ export const STAFF_PAGES = {
   },
 
   edit: {
-    name: texts.staff.editTitle, view: 'SaleForm', styles: ['forms', 'tiers', 'folds'],
-    may: operator, group: 'prepare', help: OF_LOTS, applies: isSale, withoutSale: 'desk',
-  },
-  page: {
-    name: texts.announcing.title, view: 'AnnouncementForm', styles: ['forms', 'announcement'],
-    may: operator, group: 'prepare', help: 'event.html', applies: isSale, withoutSale: 'desk',
-    states: COMING_FIRST,
+    name: texts.staff.event, view: 'SaleForm', styles: SALE_FORM, may: operator, group: 'prepare',
+    help: OF_LOTS, applies: isSale, withoutSale: 'desk', states: COMING_FIRST,
   },
   lots: {
     name: texts.operators.lots, view: 'LotsPage', styles: [...LISTS, 'forms', 'folds'],
@@ -223,8 +219,8 @@ export const STAFF_PAGES = {
     group: 'house', help: OF_LOTS,
   },
   new: {
-    name: texts.staff.newSale, view: 'SaleForm', styles: ['forms', 'tiers', 'folds'],
-    may: operator, group: 'house', help: OF_LOTS, under: 'sales',
+    name: texts.staff.newSale, view: 'SaleForm', styles: SALE_FORM, may: operator,
+    group: 'house', help: OF_LOTS, under: 'sales',
   },
   people: {
     name: texts.operators.people, view: 'PeoplePage', styles: ['tables'], may: desk, group: 'house',

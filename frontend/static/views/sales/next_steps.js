@@ -208,7 +208,7 @@ function stepsOfSale(sale, all, hasGuests) {
   return [
     { words: texts.staff.stepLots, href: pageOf('sell'), isDone: Boolean(sale?.open_lots),
       without: sale?.item_count ? texts.staff.withoutLots : undefined },
-    { words: texts.announcing.step, href: pageOf('page'), isDone: hasPage,
+    { words: texts.announcing.step, href: pageOf('edit', { show: 'page' }), isDone: hasPage,
       without: texts.announcing.without,
       lacks: isAnnounced(sale ?? null) ? texts.announcing.unfinished : undefined },
     ...(sale?.ticket_count && !sale.takes_cards ? [{

@@ -1,8 +1,10 @@
-// The form that creates a sale, or changes one.
+// The form that creates a sale, or changes one beside the preview of its public page.
 
+import { readItems } from '../../connection/items.js';
 import { Loader } from '../../connection/loader.js';
 import { readSale } from '../../connection/reads.js';
-import { createSale, editSale } from '../../connection/staff_requests.js';
+import { RequestError } from '../../connection/requests.js';
+import { createSale, editSale, saveItem } from '../../connection/staff_requests.js';
 import { localTimeOf, readLocalTime } from '../../format/dates.js';
 import { formatWhole } from '../../format/locale.js';
 import { bytesOf } from '../../format/text.js';
@@ -10,22 +12,23 @@ import {
   SALE_INTERVAL_MAX_SECONDS, SALE_NAME_BYTES, SALE_TERMS_BYTES, VIDEO_URL_BYTES,
 } from '../../limits.js';
 import { ButtonChoice } from '../../parts/button_choice.js';
-import { check, select, textInput, TimeField } from '../../parts/controls.js';
+import { button, check, select, textInput, TimeField } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
-import { hashOf } from '../../parts/router.js';
+import { saleHashOf } from '../../parts/sale_words.js';
 import { hasCurrentFormat } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 import { timeZones } from '../house/house_choices.js';
 import { FormGroups } from '../frame/form_groups.js';
+import { saleHash } from '../frame/page_sale.js';
 import { UnsavedChanges } from '../frame/unsaved_changes.js';
 import { RuleOptions } from '../selling/rule_options.js';
+import { askToMailGuests } from '../ticketing/guest_mail.js';
 import { LimitFields } from '../ticketing/limit_fields.js';
 import { EventFields } from './event_fields.js';
 import { FeeFields } from './fee_fields.js';
-
-/** @typedef {import('../frame/sale_field.js').Sale} Sale */
+import { PageFields } from './page_fields.js';
 
 const CHECKOUT_SECONDS = 3_600; // between the end of the first lot and that of the event
 
@@ -33,7 +36,9 @@ export class SaleForm {
   #model;
   /** @type {string | null} null for a new sale */
   #id = null;
-  /** @type {Record<string, string | boolean>} the entries before the user's changes */
+  /** @type {Api.Sale | null} as it was read */
+  #sale = null;
+  /** @type {Record<string, unknown>} the entries before the user's changes */
   #before = {};
   // It is not stored, and only decides what the form of a new sale asks and proposes.
   #kind = new ButtonChoice(texts.staff.kindOfSale,
@@ -59,8 +64,9 @@ export class SaleForm {
   #rehearsal = check('rehearsal', texts.staff.rehearsal);
   #rules;
   #fees = new FeeFields();
-  // Only of a new sale. The public page's form changes them, and offers to tell the guests.
   #event = new EventFields();
+  #page;
+  #tell = button(texts.ticketing.mail, () => this.#mailGuests());
   #proposedEnd = '';
   #groups;
   #button = element('button', { className: 'button button-primary' });
@@ -69,15 +75,18 @@ export class SaleForm {
   #unsaved;
   /** @type {Loader<With<Api.Sale, 'terms'>>} */
   #loader = new Loader(readSale, { readsOnce: true, onData: (sale) => this.#fill(sale) });
+  actions = element('a', { className: 'button', textContent: texts.announcing.open });
 
   /** @param {Model} model */
   constructor(model) {
     this.#model = model;
     this.#rules = new RuleOptions(model);
     this.#rules.purpose = 'defaults';
+    this.#page = new PageFields(model.house);
     const row = (/** @type {{root: HTMLElement}[]} */ ...fields) => (
       element('div', { className: 'field-row' }, ...fields.map(({ root }) => root)));
     this.#groups = new FormGroups([
+      [texts.announcing.title, this.#page.nodes],
       [texts.staff.groupBidding, [row(this.#opens, this.#closes), this.#interval.root,
         element('div', {}, element('p', {}, element('b', {}, texts.staff.defaults)),
           this.#rules.root)]],
@@ -89,35 +98,43 @@ export class SaleForm {
     this.#form = element('form', { className: 'house-form', id: 'sale-form', noValidate: true },
       this.#kind.root, row(this.#name, this.#currency), ...this.#event.nodes, this.#groups.root,
       this.#rehearsal.root,
-      element('div', { className: 'form-end' }, this.#button, statusLine()));
+      element('div', { className: 'form-end' }, this.#button, this.#tell, statusLine()));
+    this.#form.addEventListener('input', () => this.#drawPreview());
     this.#event.nodes[0].addEventListener('input', () => this.#proposeEnd());
     this.#currency.control.addEventListener('input', () => this.#proposeLimit());
     this.#status = new FormStatus(this.#form);
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();
-      this.#submit();
+      this.#status.follow((onRetry) => this.#submit(onRetry), (words) => words);
     });
     this.#unsaved = new UnsavedChanges(this.#form, () => this.#load());
-    this.root = element('div', { className: 'view sheet' }, this.#unsaved.root, this.#form);
+    this.root = element('div', { className: 'view' }, this.#unsaved.root,
+      element('div', { className: 'announcement' }, this.#form, this.#page.preview));
   }
 
-  /** @param {{saleId?: string | null}} address */
-  open({ saleId = null }) {
+  /** @param {{saleId?: string | null, query: URLSearchParams}} address */
+  open({ saleId = null, query }) {
     this.#id = saleId;
     setText(this.#button, this.#id === null ? texts.staff.create : texts.selling.save);
+    const group = this.#groups.around(this.#page.nodes[0]);
+    group.hidden = saleId === null;
+    group.open = query.get('show') === 'page';
     if (!this.#unsaved.resume(saleId ?? '')) this.#load();
   }
 
   #load() {
+    this.#status.show('');
+    for (const node of [this.#form, this.#tell, this.#page.preview, this.actions]) {
+      node.hidden = true;
+    }
     this.#loader.start(this.#id);
     if (this.#id === null) this.#fill(null);
-    else this.#form.hidden = true;
   }
 
-  /** @param {Sale | null} sale */
+  /** @param {(Api.Sale & {terms?: string}) | null} sale */
   #fill(sale) {
     const { house, sales } = this.#model;
-    this.#status.show('');
+    this.#sale = sale;
     this.#form.hidden = false;
     this.#form.reset();
     this.#proposedEnd = '';
@@ -139,11 +156,16 @@ export class SaleForm {
       this.#video.control.value = sale.video_url ?? '';
       this.#listed.control.checked = sale.listed;
       this.#delivery.control.checked = sale.delivery === true;
+      this.#page.show(sale);
+      this.actions.href = saleHashOf(sale, 'event');
+      for (const node of [...this.#event.nodes, this.#page.preview, this.actions]) {
+        node.hidden = false;
+      }
     }
     // Before the first sale the page cannot know whether the house takes cards.
     this.#limits.show(sale, (sale === null ? sales.all : [sale]).some((one) => one.takes_cards));
-    this.#event.show(sales.all.every(hasCurrentFormat) ? { ends_at: null } : {});
-    for (const node of [this.#kind.root, ...this.#event.nodes]) node.hidden = sale !== null;
+    this.#event.show(sale ?? (sales.all.every(hasCurrentFormat) ? { ends_at: null } : {}));
+    this.#kind.root.hidden = sale !== null;
     if (sale === null) this.#proposeForKind();
     this.#rules.sale = sale;
     this.#fees.show(sale);
@@ -152,13 +174,20 @@ export class SaleForm {
     this.#rehearsal.root.hidden = sale !== null;
     this.#before = sale === null ? {} : this.#entries;
     this.#groups.draw();
+    this.#drawPreview();
+  }
+
+  #drawPreview() {
+    if (this.#sale === null) return;
+    const { name, listed } = this.#entries;
+    this.#page.drawPreview({ ...this.#sale, name, listed, ...this.#event.values });
   }
 
   // A commercial sale has no event and no tickets, but its times and fees matter.
   #proposeForKind() {
     const isCommercial = this.#kind.value === 'commercial';
     for (const node of this.#event.nodes) node.hidden = isCommercial;
-    for (const { root } of [this.#closes, this.#fees]) this.#groups.unfold(root, isCommercial);
+    for (const one of [this.#closes, this.#fees]) this.#groups.around(one.root).open = isCommercial;
     this.#limits.proposeBidders(!isCommercial);
     this.#proposeLimit();
   }
@@ -168,9 +197,9 @@ export class SaleForm {
     this.#groups.draw();
   }
 
-  // The end of the first lot follows the event, unless the user has entered another.
+  // In a new sale the end of the first lot follows the event, unless the user has entered another.
   #proposeEnd() {
-    if (this.#closes.value !== this.#proposedEnd) return;
+    if (this.#id !== null || this.#closes.value !== this.#proposedEnd) return;
     const end = (this.#event.values.ends_at ?? 0) - CHECKOUT_SECONDS;
     this.#closes.control.value = end > this.#model.clock.now() ? localTimeOf(end) : '';
     this.#proposedEnd = this.#closes.value;
@@ -186,17 +215,21 @@ export class SaleForm {
       time_zone: this.#zone.value, opens_at: this.#opens.value, closes_at: this.#closes.value,
       interval_seconds: this.#interval.value, terms: this.#terms.value.trim(),
       listed: this.#listed.control.checked, video_url: this.#video.value.trim(),
-      delivery: this.#delivery.control.checked,
+      delivery: this.#delivery.control.checked, ...this.#hasEvent && this.#event.values,
+      ...this.#sale && this.#page.valuesIn(this.#sale.currency),
     };
   }
 
-  /** Returns what has changed, or null after showing the problems. */
+  /**
+   * Returns null after showing the problems. It leaves out the unchanged fields, so as not to
+   * overwrite what another desk has saved meanwhile.
+   */
   #checked() {
     const entries = this.#entries;
     const { name, currency, terms, video_url: video } = entries;
     /** @type {Api.SaleChange} */
     const fields = Object.fromEntries(Object.entries(entries)
-      .filter(([member, value]) => value !== this.#before[member]));
+      .filter(([member, value]) => JSON.stringify(value) !== JSON.stringify(this.#before[member])));
     const now = this.#model.clock.now();
     if ('opens_at' in fields) fields.opens_at = this.#opens.read(now);
     if ('closes_at' in fields) fields.closes_at = this.#closes.read(now);
@@ -220,6 +253,7 @@ export class SaleForm {
     const isRight = [
       this.#name.showProblem(name === '' ? texts.staff.nameWanted : tooLong(name, SALE_NAME_BYTES)),
       !this.#hasEvent || this.#event.check(),
+      this.#sale === null || this.#page.check(this.#sale.currency),
       this.#currency.showProblem(isCode ? null : texts.selling.currencyWanted),
       !isReversed || this.#closes.showProblem(texts.staff.endBeforeOpening),
       this.#interval.showProblem(isInterval ? null
@@ -232,26 +266,77 @@ export class SaleForm {
     return isRight && limits ? { ...fields, ...limits } : null;
   }
 
-  #submit() {
+  /**
+   * Resolves with the words for the user.
+   * @param {OnRetry} onRetry
+   */
+  async #submit(onRetry) {
+    const sale = this.#sale;
+    await this.#page.ready();
+    if (sale !== this.#sale) return ''; // another sale is in the form now
     const fields = this.#checked();
     if (fields === null) {
       /** @type {HTMLElement | null} */ (this.#form.querySelector('[aria-invalid]'))?.focus();
-      return;
+      throw new RequestError(texts.announcing.notSaved, 400);
     }
-    const id = this.#id;
-    this.#status.follow(async (/** @type {() => void} */ onRetry) => {
-      let sale = { id: id ?? '' };
-      if (id === null) {
-        const given = Object.entries({ ...fields, ...this.#hasEvent && this.#event.values })
-          .filter(([, value]) => value !== null);
-        const { name, currency } = this.#entries;
-        sale = await createSale({
-          ...Object.fromEntries(given), name, currency, rehearsal: this.#rehearsal.control.checked,
-        }, onRetry);
-      } else if (Object.keys(fields).length > 0) await editSale(id, fields, onRetry);
-      this.#unsaved.forget();
-      await this.#model.sales.refresh();
-      location.hash = hashOf(['operators', 'sales', sale.id]);
-    }, () => '');
+    if (sale === null) return this.#create(fields, onRetry);
+    const saved = Object.keys(fields).length === 0 ? sale
+      : await editSale(sale.id, fields, onRetry);
+    await moveTicketOffers(sale, saved, onRetry);
+    await this.#model.sales.refresh();
+    if (sale !== this.#sale) return '';
+    this.#unsaved.forget();
+    this.#fill({ terms: this.#entries.terms, ...saved });
+    if (isMoved(sale, saved)) this.#tell.hidden = false;
+    return this.#tell.hidden ? texts.account.saved : texts.ticketing.savedAndMoved;
   }
+
+  /**
+   * @param {Api.SaleChange} fields
+   * @param {OnRetry} onRetry
+   */
+  async #create(fields, onRetry) {
+    const given = Object.entries(fields)
+      .filter(([member, value]) => value !== null || member === 'guest_limit');
+    const { name, currency } = this.#entries;
+    const { id } = await createSale({
+      ...Object.fromEntries(given), name, currency, rehearsal: this.#rehearsal.control.checked,
+    }, onRetry);
+    this.#unsaved.forget();
+    await this.#model.sales.refresh();
+    location.hash = saleHash(id, 'overview');
+    return '';
+  }
+
+  async #mailGuests() {
+    const words = this.#sale && await askToMailGuests(this.#sale, { isMoved: true });
+    if (words === null) return;
+    this.#tell.hidden = true;
+    this.#status.show(words, 'done');
+  }
+}
+
+/**
+ * Tickets that were on sale until the event's beginning stay on sale until its new one.
+ * @param {Api.Sale} before
+ * @param {Api.Sale} after
+ * @param {OnRetry} onRetry
+ */
+async function moveTicketOffers({ id, starts_at: former }, { starts_at: start }, onRetry) {
+  if (!former || former === start) return;
+  for (const item of await readItems(id)) {
+    if (item.on_sale_until !== former) continue;
+    await saveItem(id, item.id, { on_sale_until: start }, onRetry);
+  }
+}
+
+/**
+ * True if guests should hear of the new time or place. The first ones are news only if somebody has
+ * a ticket already.
+ * @param {Api.Sale} before
+ * @param {Api.Sale} after
+ */
+function isMoved(before, after) {
+  return /** @type {const} */ (['starts_at', 'place']).some((name) => (
+    before[name] !== after[name] && Boolean(before[name] || after.seats_taken)));
 }

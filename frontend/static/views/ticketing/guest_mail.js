@@ -1,5 +1,5 @@
 // The dialogs in which an operator writes a mail to the guests of a sale, and confirms its preview.
-// The API calls such a mail an announcement. sales/announcement_form.js is the public page.
+// The API calls such a mail an announcement.
 
 import { salePath, write } from '../../connection/writes.js';
 import { bytesOf } from '../../format/text.js';

@@ -17,6 +17,7 @@ export class LimitFields {
   /** @type {Limits} as the server has them */
   #saved = {};
   #shown = '';
+  #isNew = false;
   #amount = new AmountField(texts.ticketing.limit, { name: 'guest_limit' })
     .sentAs('guest_limit', 'card_limit');
   #tickets = check('tickets_approve', texts.ticketing.byTicket);
@@ -37,12 +38,13 @@ export class LimitFields {
    */
   show(sale, takesCards) {
     this.#saved = sale ?? {};
+    this.#isNew = sale === null;
     const { guest_limit: ofGuests, card_limit: ofCards } = this.#saved;
     const amount = ofGuests === undefined ? ofCards : ofGuests;
     const currency = sale?.currency ?? null;
     this.#amount.control.value = typeof amount === 'number' ? formatForField(amount, currency) : '';
-    this.#amount.setHint(
-      ofGuests === undefined ? texts.ticketing.undecidedHint : texts.ticketing.limitHint);
+    this.#amount.setHint(ofGuests === undefined && !this.#isNew
+      ? texts.ticketing.undecidedHint : texts.ticketing.limitHint);
     this.#tickets.control.checked = sale?.tickets_approve === true;
     this.#cards.control.checked = Boolean(ofCards);
     this.#cards.root.hidden = !takesCards && !ofCards;
@@ -78,7 +80,7 @@ export class LimitFields {
    * @returns {Limits | undefined}
    */
   read(currency) {
-    if (this.#entries === this.#shown) return {};
+    if (!this.#isNew && this.#entries === this.#shown) return {};
     const amount = readOptional(this.#amount, currency, true);
     if (amount === undefined) return undefined;
     const [byTicket, byCard] = [this.#tickets.control.checked, this.#cards.control.checked];
@@ -89,7 +91,7 @@ export class LimitFields {
     const changes = {};
     const cardLimit = byCard ? ofCards : null;
     // An undecided limit stays so while the field is empty, since null would mean any amount.
-    if (amount !== (this.#saved.guest_limit ?? null)) changes.guest_limit = amount;
+    if (this.#isNew || amount !== (this.#saved.guest_limit ?? null)) changes.guest_limit = amount;
     if (cardLimit !== (this.#saved.card_limit ?? null)) changes.card_limit = cardLimit;
     if (byTicket !== Boolean(this.#saved.tickets_approve)) changes.tickets_approve = byTicket;
     return changes;
