@@ -13,11 +13,11 @@ const VALUES_SHOWN = 4;
 export class FormGroups {
   #groups;
 
-  /** @param {[string, HTMLElement[]][]} groups each with its title */
+  /** @param {[title: string, content: HTMLElement[], withoutValues?: string][]} groups */
   constructor(groups) {
-    this.#groups = groups.map(([title, content]) => {
+    this.#groups = groups.map(([title, content, none = texts.staff.notSet]) => {
       const values = element('span', { className: 'fold-values data' });
-      return { values, root: fold(element('span', {}, title, ' ', values), ...content) };
+      return { values, none, root: fold(element('span', {}, title, ' ', values), ...content) };
     });
     this.root = element('div', {}, ...this.#groups.map(({ root }) => root));
     this.root.addEventListener('input', () => this.draw());
@@ -31,14 +31,18 @@ export class FormGroups {
     return this.#groups.filter(({ root }) => root.contains(field))[0].root;
   }
 
-  /** Call it after filling the fields. */
-  draw() {
-    for (const { values, root } of this.#groups) {
+  /**
+   * Call it after filling the fields.
+   * @param {string[]} leftOut the names of controls whose values are not shown
+   */
+  draw(leftOut = []) {
+    for (const { values, none, root } of this.#groups) {
       /** @type {NodeListOf<Control>} */
       const controls = root.querySelectorAll('input, select, textarea');
-      const words = [...controls].map(wordsOf).filter(Boolean);
+      const words = [...controls].filter(({ name }) => !leftOut.includes(name))
+        .map(wordsOf).filter(Boolean);
       if (words.length > VALUES_SHOWN) words.splice(VALUES_SHOWN, Infinity, '…');
-      setText(values, words.join(' · ') || texts.staff.notSet);
+      setText(values, words.join(' · ') || none);
     }
   }
 }

@@ -117,6 +117,7 @@ export const STAFF_PAGES = {
     name: texts.shell.sell, view: 'SellPage', styles: ['forms'], may: operator, group: 'prepare',
     help: 'auction-rules.html', under: 'lots', states: ['PREVIEW', ...RUNNING],
     applies: (sale) => sale?.state !== 'CLOSED',
+    inSale: { key: 'lots', parameters: { lot: 'new' } },
   },
   items: {
     name: texts.orders.itemsPage, view: 'SaleItemsPage', styles: [...LISTS, 'forms'],

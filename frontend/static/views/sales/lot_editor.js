@@ -1,4 +1,4 @@
-// The form of one lot, beside the list of its sale.
+// The form of a lot or of a new one, beside the list of its sale.
 
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
@@ -7,8 +7,12 @@ import { texts } from '../../texts/staff_texts.js';
 import { LotForm } from '../selling/lot_form.js';
 import { askToWithdraw, withdrawalWords } from './lot_changes.js';
 
+/** Stands for the id of a lot that does not exist yet. */
+export const NEW_LOT = 'new';
+
 export class LotEditor {
   #model;
+  #sale;
   #form;
   #title = element('h3', { tabIndex: -1 });
   #forGuests = element('a', {}, texts.staff.asGuestsSeeIt);
@@ -18,10 +22,12 @@ export class LotEditor {
 
   /**
    * @param {Model} model
+   * @param {import('../frame/page_sale.js').PageSale} sale
    * @param {{saved: () => void, closed: (words: string) => void}} listener
    */
-  constructor(model, listener) {
+  constructor(model, sale, listener) {
     this.#model = model;
+    this.#sale = sale;
     this.#remove = button('', async () => {
       const lot = model.store.auction(this.id);
       const result = lot && await askToWithdraw(model, [lot]);
@@ -40,7 +46,8 @@ export class LotEditor {
     this.root.hidden = id === null;
     if (id === null) return;
     this.#forGuests.href = hashOf(['auctions', id]);
-    this.#form.open({ edit: id, again: null });
+    this.#form.sale = this.#sale.sale;
+    this.#form.open({ edit: id === NEW_LOT ? null : id, again: null });
     this.draw();
     // Deferred, since the heading of the page receives the focus first.
     queueMicrotask(() => this.#title.focus());
@@ -48,7 +55,10 @@ export class LotEditor {
 
   draw() {
     const lot = this.#model.store.auction(this.id);
+    this.#form.sale = this.#sale.sale;
     this.#form.draw();
+    for (const node of [this.#forGuests, this.#remove]) node.hidden = this.id === NEW_LOT;
+    if (this.id === NEW_LOT) setText(this.#title, texts.staff.addLot);
     if (lot === undefined) return;
     setText(this.#title, texts.lot.number({ id: lot.lot_number }));
     setText(this.#remove, withdrawalWords(this.#model.sales.find(lot.sale_id)));

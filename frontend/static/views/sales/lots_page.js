@@ -7,7 +7,7 @@ import { replaceHash } from '../../parts/router.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
 import { saveCatalogue } from '../import/catalogue_export.js';
-import { LotEditor } from './lot_editor.js';
+import { LotEditor, NEW_LOT } from './lot_editor.js';
 import { LotTable } from './lot_table.js';
 
 export class LotsPage {
@@ -17,7 +17,7 @@ export class LotsPage {
   #table;
   #editor;
   #status;
-  #add = element('a', { className: 'button button-primary', textContent: texts.staff.addLot });
+  #add = button(texts.staff.addLot, () => this.#edit(NEW_LOT, ''), 'button button-primary');
   #import = element('a', { className: 'button', textContent: texts.staff.importLots });
   #export = button(texts.importing.export, () => this.#save());
   #empty = element('p', { className: 'empty', textContent: texts.staff.noLots });
@@ -32,7 +32,7 @@ export class LotsPage {
     this.#sale = new PageSale(model, () => this.#enterSale());
     const messages = element('div', {}, statusLine());
     this.#status = new FormStatus(messages);
-    this.#editor = new LotEditor(model, {
+    this.#editor = new LotEditor(model, this.#sale, {
       saved: () => this.#edit(this.#table.editableAfter(this.#editor.id), texts.staff.lotSaved),
       closed: (words) => this.#edit(null, words),
     });
@@ -53,6 +53,7 @@ export class LotsPage {
     const { sale } = this.#sale;
     if (sale === null) return;
     this.#add.hidden = sale.state === 'CLOSED';
+    this.#add.classList.toggle('button-primary', this.#editor.id === null);
     this.#import.hidden = sale.state === 'CLOSED';
     const { id } = this.#editor;
     if (id !== null && this.#store.isDiscarded(id)) this.#edit(null, texts.staff.lotIsRemoved);
@@ -60,7 +61,7 @@ export class LotsPage {
     this.#table.draw();
     this.#editor.draw();
     this.#export.hidden = this.#table.root.hidden;
-    this.#empty.hidden = sale.lot_count > 0 || !this.#table.root.hidden;
+    this.#empty.hidden = sale.lot_count > 0 || !this.#table.root.hidden || id !== null;
   }
 
   /**
@@ -73,12 +74,12 @@ export class LotsPage {
     this.#status.show(words, 'done');
     this.#editor.open(lot);
     this.draw();
-    if (lot === null) this.#table.focus(before);
+    if (lot === null && before === NEW_LOT) this.#add.focus();
+    else if (lot === null) this.#table.focus(before);
   }
 
   #enterSale() {
     const { id } = this.#sale;
-    this.#add.href = saleHash(id, 'sell');
     this.#import.href = saleHash(id, 'sell/import');
     this.#status.show('');
     this.#table.open(id ?? '');

@@ -97,10 +97,12 @@ export class LotForm {
         this.#options.root);
     } else {
       this.#description.control.rows = 2;
+      this.#options.root.querySelector('details').open = true; // its group folds it
       this.#groups = new FormGroups([
         [texts.selling.groupCatalogue,
           [...notes, row(this.#category.root, this.#number.root), estimate]],
-        [texts.selling.groupRules, [this.#options.root, this.#end.root, this.#tax.root]],
+        [texts.selling.groupRules, [this.#options.root, this.#end.root, this.#tax.root],
+          texts.selling.asInSale],
       ]);
       this.#form.append(this.#description.root, row(this.#start.root, value), this.#kind.root,
         this.#kindHint, this.#groups.root);
@@ -257,11 +259,12 @@ export class LotForm {
   #drawKind() {
     const sale = this.#model.sales.find(this.#sale?.id);
     const wasLive = this.#before.live === true;
-    this.#kind.root.hidden = sale?.state !== 'PREVIEW' || !hasCurrentFormat(sale);
-    const isFixed = this.#purpose?.kind === 'edit' && (this.#kind.root.hidden || !this.#inList);
+    const isEdit = this.#purpose?.kind === 'edit';
+    this.#kind.root.hidden = isEdit && (sale?.state !== 'PREVIEW' || !hasCurrentFormat(sale));
+    const isFixed = isEdit && (this.#kind.root.hidden || !this.#inList);
     if (isFixed && this.#options.isLive !== wasLive) this.#options.isLive = wasLive;
     this.#kind.value = this.#options.isLive ? 'live' : 'timed';
-    this.#kindHint.hidden = this.#options.isLive === wasLive || this.#form.inert;
+    this.#kindHint.hidden = !isEdit || this.#options.isLive === wasLive || this.#form.inert;
   }
 
   #update() {
@@ -274,7 +277,7 @@ export class LotForm {
       ? noEnd : formatRelative(at - this.#model.clock.now())));
     this.#start.control.placeholder = formatMoney(0, this.#options.currency);
     this.#start.setHint(this.#purpose?.kind === 'edit' ? '' : this.#options.startInWords);
-    this.#groups?.draw();
+    this.#groups?.draw(this.#options.differsFromSale ? [] : OF_SALE);
     this.#preview.draw({
       name: this.#name.value.trim() || texts.selling.name,
       description: this.#description.value,
@@ -347,7 +350,8 @@ export class LotForm {
     saveText(this.#draftKey, 'null');
     const kept = Object.entries(this.#values).filter(([field]) => !OF_ONE_LOT.includes(field));
     this.#fill(Object.fromEntries(kept), []);
-    this.#link.focus(); // beside the message
+    // Beside a list the next lot follows. Otherwise the link stands beside the message.
+    (this.#inList ? this.#name.control : this.#link).focus();
     const shown = shortened(name, NAME_SHOWN);
     if (auction.sale_id !== undefined) {
       this.#model.sales.refresh();
