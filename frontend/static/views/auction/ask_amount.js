@@ -44,14 +44,15 @@ export async function confirmIfFarAbove(amount, auction) {
   const next = nextBid(auction) ?? Infinity;
   if (amount < FAR_ABOVE * next) return true;
   return confirmBid(amount, currency,
-    texts.bid.farAbove({ next: formatMoneyBriefly(next, currency) }));
+    texts.bid.farAbove({ next: formatMoneyBriefly(next, currency) }), auction.rules?.proxy);
 }
 
 // For an amount that is probably an error. Resolves with true if the user wants to bid it.
-export function confirmBid(amount, currency, reason) {
+export function confirmBid(amount, currency, reason, isMaximum = false) {
   const written = formatMoneyBriefly(amount, currency);
   return confirm({
-    title: texts.bid.sure({ amount: written }), body: element('p', { textContent: reason }),
-    action: texts.bid.anyway({ amount: written }),
+    title: (isMaximum ? texts.bid.sureOfMost : texts.bid.sure)({ amount: written }),
+    body: element('p', { textContent: reason }),
+    action: (isMaximum ? texts.bid.upToAnyway : texts.bid.anyway)({ amount: written }),
   });
 }

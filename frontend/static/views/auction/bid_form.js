@@ -6,7 +6,7 @@ import { onceReconnected } from '../../connection/reconnects.js';
 import { assertRequestError, RequestError } from '../../connection/requests.js';
 import { updateIdentity } from '../../connection/session.js';
 import { formatForField, readAmount } from '../../format/amounts.js';
-import { formatFullTime, formatMoneyBriefly } from '../../format/locale.js';
+import { decimalsOf, formatFullTime, formatMoneyBriefly } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { APPROVAL_POLL_MS, DOUBLE_PRESS_MS, TEXT_SHOWN } from '../../limits.js';
 import { button } from '../../parts/button.js';
@@ -24,19 +24,22 @@ import { amountDue, feesOf } from '../../state/fees.js';
 import { isAfterHammer, isLive } from '../../state/live.js';
 import { nextBid } from '../../state/next_bids.js';
 import { highestOffer } from '../../state/receipts.js';
-import { fallenPrice, isPaused, isScheduled, isSealed, isSeller } from '../../state/rules.js';
+import {
+  fallenPrice, incrementAt, isPaused, isScheduled, isSealed, isSeller,
+} from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 import { askAmount, confirmBid, confirmIfFarAbove, confirmPurchase } from './ask_amount.js';
 import { identifyBidder } from './ask_name.js';
-import { leastBidInWords, sendBid } from './send_bid.js';
+import { leastBidInWords, refused, sendBid } from './send_bid.js';
 
 export class BidForm {
   #auctionId;
   #model;
   #auction = null;
   #next = button('', () => this.#press(this.#offered), 'button button-primary');
-  #guard = new PressGuard(this.#next, { onChanged: () => this.#showChanged(this.#offered) });
+  #guard = new PressGuard(this.#next, { onChanged: () => this.#showChanged() });
   #offered = null; // the amount on that button
+  #written = ''; // the same in words
   #signIn = element('a', {
     className: 'button button-primary', textContent: texts.bid.signIn,
   });
@@ -84,7 +87,8 @@ export class BidForm {
       `${this.#typedCost.id} ${this.#hint.id} ${this.#status.id}`);
     this.#guest.setAttribute('aria-label', texts.bid.guestLabel);
     this.#form = element('form', { className: 'bid-form', noValidate: true },
-      this.#guest, this.#label, this.#amount, this.#submit, this.#cancel);
+      this.#guest, this.#label, this.#stepButton(-1), this.#amount, this.#stepButton(1),
+      this.#submit, this.#cancel);
     // The ways to bid, for the most prominent place.
     this.main = element('div', { className: 'bid-main' },
       this.#other, this.#next, this.#signIn, this.#cardLink.root, this.#live);
@@ -109,6 +113,25 @@ export class BidForm {
       this.#amount.select();
       this.#amount.addEventListener('mouseup', (event) => event.preventDefault(), { once: true });
     });
+  }
+
+  /** @param {1 | -1} sign */
+  #stepButton(sign) {
+    const node = button(sign > 0 ? '+' : '−', () => {
+      const { amount = this.#guestText === '' ? this.#ownOffer : null } = this.#readAmount();
+      const { currency } = this.#auction;
+      this.#amount.value = formatForField(steppedBid(this.#auction, amount, sign), currency);
+      this.#amount.dispatchEvent(new Event('input', { bubbles: true }));
+    });
+    node.setAttribute('aria-label', sign > 0 ? texts.bid.stepUp : texts.bid.stepDown);
+    return node;
+  }
+
+  // The user's standing maximum or sealed bid, or null.
+  get #ownOffer() {
+    const { identity } = this.#model;
+    return this.#auction.rules?.proxy || isSealed(this.#auction)
+      ? highestOffer(this.#auctionId, identity.name, voidedAt(this.#auction, identity)) : null;
   }
 
   #openForm(isOpened) {
@@ -138,8 +161,7 @@ export class BidForm {
     const showsForm = !isFixed && (forGuests || (own && (this.#isFormOpen || isTypedOnly)));
     this.#other.hidden = isFixed || !own || showsForm;
     this.#cancel.hidden = !showsForm || forGuests || isTypedOnly;
-    this.root.classList.toggle('is-opened', !this.#cancel.hidden);
-    this.main.classList.toggle('is-covered', !this.#cancel.hidden);
+    this.root.parentElement.classList.toggle('has-open-form', !this.#cancel.hidden);
     this.#guest.hidden = !forGuests;
     this.#form.hidden = !showsForm;
     // One button is filled. The desk always has the form, and it counts once something is typed.
@@ -174,13 +196,13 @@ export class BidForm {
   #drawNext(amount) {
     this.#next.hidden = amount === null;
     if (amount === this.#offered) return;
-    const { rules, currency } = this.#auction;
+    const { rules } = this.#auction;
     this.#guard.setOffer(rules?.dutch ? null : amount); // a Dutch price only falls
     this.#offered = amount;
     if (amount === null) return;
-    const written = formatMoneyBriefly(amount, currency);
-    setText(this.#next, rules?.dutch ? texts.bid.buyFor({ price: written })
-      : texts.bid.bidAmount({ amount: written }));
+    this.#written = formatMoneyBriefly(amount, this.#auction.currency);
+    setText(this.#next, rules?.dutch ? texts.bid.buyFor({ price: this.#written })
+      : texts.bid.bidAmount({ amount: this.#written }));
   }
 
   // This form takes maximums. Bids at the ask need the page that follows the block.
@@ -292,9 +314,7 @@ export class BidForm {
     if (problem !== undefined) return problem;
     const { rules, currency, current_bid: price } = this.#auction;
     const takesMost = Boolean(rules?.proxy);
-    const { identity } = this.#model;
-    const standing = takesMost || isSealed(this.#auction)
-      ? highestOffer(this.#auctionId, identity.name, voidedAt(this.#auction, identity)) : null;
+    const standing = this.#ownOffer;
     if (standing !== null && amount < standing) {
       return (takesMost ? texts.bid.stands : texts.bid.higherStands)(
         { amount: formatMoneyBriefly(standing, currency) });
@@ -349,9 +369,9 @@ export class BidForm {
     await this.#press(amount);
   }
 
-  #showChanged(amount) {
-    const written = formatMoneyBriefly(amount, this.#auction.currency);
-    this.#setResult(() => ({ words: texts.bid.changed({ amount: written }), outcome: 'done' }));
+  #showChanged() {
+    const words = texts.bid.changed({ amount: this.#written });
+    this.#setResult(() => ({ words, outcome: 'done' }));
   }
 
   async #press(amount) {
@@ -454,6 +474,19 @@ export class BidForm {
   }
 }
 
-function refused(words) {
-  return () => ({ words, outcome: 'refused' });
+/**
+ * One increment above or below an amount, and at least the lot's next bid. A lot without increments
+ * has round steps of up to a tenth.
+ * @param {Lot} auction
+ * @param {number | null} amount
+ * @param {1 | -1} sign
+ */
+function steppedBid(auction, amount, sign) {
+  const least = nextBid(auction) ?? auction.current_bid;
+  if (amount === null || amount < least) return least;
+  const decimals = decimalsOf(auction.currency);
+  const inRange = sign > 0 ? amount : amount - 10 ** -decimals;
+  const step = incrementAt(inRange, auction.rules?.increments ?? null)
+    || 10 ** Math.floor(Math.log10(Math.max(inRange / 10, 1)));
+  return Math.max(least, Number((amount + sign * step).toFixed(decimals)));
 }

@@ -109,7 +109,7 @@ function leadsAlready(auction) {
   return { words: withReserve(texts.bid.leadAlready({ price }), auction), outcome: 'done' };
 }
 
-function refused(words) {
+export function refused(words) {
   return () => ({ words, outcome: 'refused' });
 }
 
