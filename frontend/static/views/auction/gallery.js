@@ -1,22 +1,21 @@
 // The images of a lot: a large one, which the user swipes, and small ones to choose from. A dialog
 // shows them on the whole screen. Hidden without images.
 
+import { button } from '../../parts/button.js';
+import { opened } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
 import { LotImage } from '../../parts/lot_image.js';
 import { texts } from '../../texts/texts.js';
 
 export class Gallery {
   #strip = new Strip('(min-width: 60rem) 60vw, 100vw', () => this.#enlarge());
-  #enlargeButton = element('button', {
-    className: 'text-button', type: 'button', textContent: texts.lot.enlarge,
-  });
   #auction = null;
 
   constructor() {
     const [track, choices] = this.#strip.nodes;
+    const enlarge = button(texts.lot.enlarge, () => this.#enlarge(), 'text-button');
     this.root = element('div', { className: 'gallery' }, track,
-      element('div', { className: 'gallery-foot' }, choices, this.#enlargeButton));
-    this.#enlargeButton.addEventListener('click', () => this.#enlarge());
+      element('div', { className: 'gallery-foot' }, choices, enlarge));
   }
 
   draw(auction) {
@@ -26,19 +25,11 @@ export class Gallery {
   }
 
   #enlarge() {
-    const close = element('button', {
-      className: 'button gallery-close', type: 'button', textContent: texts.lot.shrink,
-    });
+    const close = button(texts.lot.shrink, () => dialog.close(), 'button gallery-close');
     const strip = new Strip('100vw', () => dialog.close());
-    const dialog = element('dialog', { className: 'gallery-dialog' }, close, ...strip.nodes);
-    dialog.setAttribute('aria-label', texts.lot.images);
-    close.addEventListener('click', () => dialog.close());
-    dialog.addEventListener('close', () => {
-      dialog.remove();
-      this.#strip.show(strip.index, 'instant');
-    });
-    document.body.append(dialog);
-    dialog.showModal();
+    const dialog = element('dialog', { className: 'gallery-dialog', ariaLabel: texts.lot.images },
+      close, ...strip.nodes);
+    opened(dialog).then(() => this.#strip.show(strip.index, 'instant'));
     strip.draw(this.#auction);
     strip.show(this.#strip.index, 'instant');
     strip.focus();
@@ -50,7 +41,9 @@ export class Gallery {
 class Strip {
   #sizes;
   #onPress;
-  #track = element('div', { className: 'gallery-track', tabIndex: 0 });
+  #track = element('div', {
+    className: 'gallery-track', tabIndex: 0, role: 'group', ariaLabel: texts.lot.images,
+  });
   #choices = element('div', { className: 'gallery-choices' });
   #images = [];
   #small = []; // buttons
@@ -60,8 +53,6 @@ class Strip {
     this.#sizes = sizes;
     this.#onPress = onPress;
     this.nodes = [this.#track, this.#choices];
-    this.#track.setAttribute('role', 'group');
-    this.#track.setAttribute('aria-label', texts.lot.images);
     this.#track.addEventListener('scroll', () => this.#drawChosen(), { passive: true });
     this.#track.addEventListener('keydown', (event) => this.#pressKey(event));
     this.#track.addEventListener('click', () => this.#onPress());
@@ -88,10 +79,10 @@ class Strip {
     this.#small = images.map((_, i) => {
       const image = new LotImage({ sizes: '6rem' });
       image.draw(auction, i);
-      const button = element('button', { className: 'gallery-choice', type: 'button' }, image.root);
-      button.setAttribute('aria-label', texts.lot.showImage({ number: i + 1 }));
-      button.addEventListener('click', () => this.show(i));
-      return button;
+      return element('button', {
+        className: 'gallery-choice', type: 'button', onclick: () => this.show(i),
+        ariaLabel: texts.lot.showImage({ number: i + 1 }),
+      }, image.root);
     });
     this.#choices.replaceChildren(...this.#small);
     this.#choices.hidden = images.length < 2;
@@ -122,8 +113,8 @@ class Strip {
 
   #drawChosen() {
     const { index } = this;
-    this.#small.forEach((button, i) => {
-      button.setAttribute('aria-current', String(i === index));
+    this.#small.forEach((choice, i) => {
+      choice.setAttribute('aria-current', String(i === index));
     });
   }
 }

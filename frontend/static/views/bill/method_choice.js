@@ -2,6 +2,7 @@
 // other methods it records what the desk has done.
 
 import { button } from '../../parts/button.js';
+import { ButtonChoice } from '../../parts/button_choice.js';
 import { element, setText } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
 import { METHODS } from '../settlement/bill_tables.js';
@@ -10,6 +11,7 @@ import { METHODS } from '../settlement/bill_tables.js';
 
 /** At the desk, `card` must not be mistaken for the guest's saved card. */
 export const DESK_METHODS = { ...METHODS, card: texts.checkout.terminal };
+const WORDS = { ...DESK_METHODS, saved_card: texts.checkout.savedCard, '': '' };
 const SHOWN_AT_FIRST = 2;
 
 /**
@@ -29,35 +31,35 @@ export function methodOfReturn(paper) {
 }
 
 export class MethodChoice {
-  #choices;
+  /** @type {ButtonChoice<Method>} */
+  #choice;
+  #methods;
+  /** @type {Method[]} */
+  #offered = [];
   #isChosen = false; // by the user
   #other = button(texts.invoice.other, () => this.#unfold());
   problem = element('p', { className: 'field-problem', role: 'alert' });
 
   /** @param {Api.PaymentMethod[]} methods the usual ones first */
   constructor(methods) {
-    const words = { ...DESK_METHODS, saved_card: texts.checkout.savedCard };
-    this.#choices = [/** @type {const} */ ('saved_card'), ...methods].map((value) => {
-      const radio = element('input', { type: 'radio', name: 'method', value });
-      const caption = element('span', {}, words[value]);
-      return { value, radio, label: element('label', {}, radio, caption) };
-    });
-    this.root = element('div', {
-      className: 'button-choice method-choice', role: 'group', ariaLabel: texts.checkout.method,
-    }, ...this.#choices.map(({ label }) => label), this.#other);
-    this.root.addEventListener('input', () => {
+    this.#methods = methods;
+    const words = ['saved_card', ...methods].map((method) => [method, '']); // #draw() has them
+    this.#choice = new ButtonChoice(texts.checkout.method, Object.fromEntries(words), () => {
       this.#isChosen = true;
       setText(this.problem, '');
-    });
+    }, 'method-choice');
+    this.root = this.#choice.root;
+    this.root.append(this.#other);
   }
 
-  /** @returns {Method} */
-  get value() { return this.#choices.find(({ radio }) => radio.checked)?.value ?? ''; }
+  get value() {
+    return /** @type {Method} */ (this.root.querySelector(':checked')?.getAttribute('value') ?? '');
+  }
 
   /** @param {Method} method */
   set value(method) {
     this.#isChosen = false;
-    for (const { value, radio } of this.#choices) radio.checked = value === method;
+    this.#choice.value = method;
   }
 
   /**
@@ -67,21 +69,26 @@ export class MethodChoice {
    * @param {Method} [proposed] instead of the first method
    */
   offer(card, proposed) {
-    const offered = this.#choices.slice(card === 'chargeable' ? 0 : 1);
-    if (!this.#isChosen || !offered.some(({ radio }) => radio.checked)) {
-      this.value = proposed ?? (card === 'blocked' ? '' : offered[0].value);
+    this.#offered = card === 'chargeable' ? ['saved_card', ...this.#methods] : this.#methods;
+    if (!this.#isChosen || !this.#offered.includes(this.value)) {
+      this.value = proposed ?? (card === 'blocked' ? '' : this.#offered[0]);
     }
-    this.#other.hidden = offered.findIndex(({ radio }) => radio.checked) >= SHOWN_AT_FIRST;
-    const shown = this.#other.hidden ? offered : offered.slice(0, SHOWN_AT_FIRST);
-    for (const choice of this.#choices) choice.label.hidden = !shown.includes(choice);
+    this.#other.hidden = this.#offered.indexOf(this.value) >= SHOWN_AT_FIRST;
+    this.#draw();
     setText(this.problem, '');
   }
 
+  #draw() {
+    const shown = this.#other.hidden ? this.#offered : this.#offered.slice(0, SHOWN_AT_FIRST);
+    this.#choice.draw((method) => (shown.includes(method) ? WORDS[method] : null));
+  }
+
   #unfold() {
-    const rest = this.#choices.slice(1).filter(({ label }) => label.hidden);
-    for (const { label } of rest) label.hidden = false;
-    rest[0].radio.focus();
-    rest[0].radio.click();
     this.#other.hidden = true;
+    this.#draw();
+    const next = this.root.querySelector(`[value="${this.#offered[SHOWN_AT_FIRST]}"]`);
+    if (!(next instanceof HTMLElement)) return;
+    next.focus();
+    next.click();
   }
 }

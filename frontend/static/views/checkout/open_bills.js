@@ -74,7 +74,7 @@ export class OpenBills {
    * @param {Api.Invoice[]} invoices without their lines
    */
   draw(sale, invoices) {
-    const { identity, clock, openWork } = this.#model;
+    const { openWork } = this.#model;
     if (sale?.id !== this.#sale?.id) this.#reset();
     this.#sale = sale;
     const hasCards = sale?.takes_cards
@@ -82,15 +82,34 @@ export class OpenBills {
     for (const loader of [this.#preview, this.#charges, this.#cards]) {
       loader.follow(sale && hasCards ? sale.id : null);
     }
-    const { due = [], restore } = this.#preview.data ?? {};
-    const cards = new Map(due.map((row) => [row.bidder, row]));
+    this.#steps = this.#stepsFor(invoices);
+    this.#drawSteps();
+    this.#drawProgress();
+    // Without the preview, a guest with a saved card would be taken for one who needs a mail.
+    const isKnown = !hasCards || this.#preview.state === 'current';
+    this.#review.hidden = !isKnown || this.#chosen.length === 0;
+    this.#promise.hidden = this.#review.hidden;
+    this.root.hidden = Boolean(sale?.rehearsal) || (hasCards && this.#preview.state === 'loading')
+      || (this.#steps.length === 0 && this.#progress.textContent === '');
+    return new Map(this.#steps.map((step) => [step.invoice.bidder, step]));
+  }
+
+  /** @param {Api.Invoice[]} invoices */
+  #stepsFor(invoices) {
+    const { identity, clock } = this.#model;
+    const cards = new Map(this.#preview.data?.due.map((row) => [row.bidder, row]));
     const charges = new Map(this.#charges.data?.charges.map((one) => [one.bidder, one]));
     const options = {
       chargesAgreedParts: this.#agreed.control.checked, hasMail: identity.ways.includes('email'),
       now: clock.now(),
     };
-    this.#steps = invoices.filter(({ balance }) => balance > 0).map((invoice) => (
+    return invoices.filter(({ balance }) => balance > 0).map((invoice) => (
       stepFor(invoice, cards.get(invoice.bidder), charges.get(invoice.bidder), options)));
+  }
+
+  #drawSteps() {
+    const { identity } = this.#model;
+    const { due = [], restore } = this.#preview.data ?? {};
     const mayCharge = identity.isOperator && restore === undefined;
     this.#charge.draw(this.#stepsOf('charge'), mayCharge);
     this.#mail.draw(this.#stepsOf('mail'), true);
@@ -103,14 +122,6 @@ export class OpenBills {
       restore?.confirmed === false && texts.charging.afterRestore,
       !identity.isOperator && !this.#charge.root.hidden && texts.charging.onlyOperators,
     ].flatMap((words) => (words ? element('li', {}, words) : [])));
-    // Without the preview, a guest with a saved card would be taken for one who needs a mail.
-    const isKnown = !hasCards || this.#preview.state === 'current';
-    this.#review.hidden = !isKnown || this.#chosen.length === 0;
-    this.#promise.hidden = this.#review.hidden;
-    this.#drawProgress();
-    this.root.hidden = Boolean(sale?.rehearsal) || (hasCards && this.#preview.state === 'loading')
-      || (this.#steps.length === 0 && this.#progress.textContent === '');
-    return new Map(this.#steps.map((step) => [step.invoice.bidder, step]));
   }
 
   #reset() {

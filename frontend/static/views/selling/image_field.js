@@ -6,6 +6,7 @@ import { RequestError } from '../../connection/requests.js';
 import { uploadImage } from '../../connection/images.js';
 import { onceReconnected } from '../../connection/reconnects.js';
 import { IMAGES_A_LOT } from '../../limits.js';
+import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
 import { ImageProblem, shrinkImage } from './shrink_image.js';
@@ -25,8 +26,8 @@ export class ImageField {
   #tiles = []; // in the order of the lot
   #shrinking = Promise.resolve(); // one at a time, since each needs much memory
   #list = element('ol', { className: 'image-tiles' });
-  #problem = element('p', { className: 'field-problem' });
-  #status = element('p', { className: 'visually-hidden' });
+  #problem = element('p', { className: 'field-problem', role: 'alert' });
+  #status = element('p', { className: 'visually-hidden', role: 'status' });
   #add;
   #dragged = null;
   #waiting = []; // resolve functions of ready()
@@ -37,8 +38,6 @@ export class ImageField {
   constructor({ title = texts.selling.images, most = IMAGES_A_LOT, types } = {}) {
     this.#most = most;
     this.#types = types;
-    this.#problem.setAttribute('role', 'alert');
-    this.#status.setAttribute('role', 'status');
     this.#add = element('li', { className: 'image-add' });
     if (most === 1) {
       this.#add.append(this.#chooser(texts.shell.chooseFile, 'button', {}));
@@ -188,7 +187,7 @@ class Tile {
   #state = 'busy'; // or done, or failed
   #actions;
   #view = element('div', { className: 'lot-image' });
-  #progress = element('progress', { max: 1 });
+  #progress = element('progress', { max: 1, ariaLabel: texts.selling.uploading });
   #problem = element('p', { className: 'image-problem' });
   #retry;
   #earlier;
@@ -205,16 +204,10 @@ class Tile {
         src: `api/images/${image.small}`, alt: '', draggable: false, // the whole tile is dragged
       }));
     }
-    const button = (textContent, onClick, className = '') => {
-      const node = element('button', { type: 'button', textContent, className });
-      node.addEventListener('click', onClick);
-      return node;
-    };
-    this.#earlier = button('←', () => actions.move(this, -1));
-    this.#later = button('→', () => actions.move(this, 1));
-    this.#remove = button('×', () => actions.remove(this));
-    this.#retry = button(texts.shell.retry, () => this.upload(), 'button');
-    this.#progress.setAttribute('aria-label', texts.selling.uploading);
+    this.#earlier = button('←', () => actions.move(this, -1), '');
+    this.#later = button('→', () => actions.move(this, 1), '');
+    this.#remove = button('×', () => actions.remove(this), '');
+    this.#retry = button(texts.shell.retry, () => this.upload());
     this.root = element('li', { className: 'image-tile', draggable: true }, this.#view,
       this.#progress, element('div', { className: 'image-trouble' }, this.#problem, this.#retry),
       element('div', { className: 'image-actions' }, this.#earlier, this.#later, this.#remove));
