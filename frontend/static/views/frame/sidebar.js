@@ -4,6 +4,7 @@
 import { formatWhole } from '../../format/locale.js';
 import { button } from '../../parts/button.js';
 import { element, newId, setText } from '../../parts/element.js';
+import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { helpLink } from '../../parts/manual_link.js';
 import { hashOf } from '../../parts/router.js';
 import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
@@ -24,11 +25,12 @@ export class Sidebar {
   #toggle = button(texts.frame.menu, () => this.#setOpen(!this.#isOpen), 'button frame-toggle');
   #choice = element('select', { name: 'sale', className: 'data', ariaLabel: texts.staff.sale });
   #pages = element('nav', { className: 'frame-pages', ariaLabel: texts.operators.title });
-  #badge = element('span', { className: 'chip frame-badge', ariaHidden: 'true' });
   #end = element('div', { className: 'frame-end' });
   #menu = element('div', { className: 'frame-menu', id: newId('menu') },
     element('div', { className: 'field' }, this.#choice), this.#pages, this.#end);
-  #drawn = { choice: '', pages: '', end: '' };
+  #pageList = new KeyedList(this.#pages);
+  #endList = new KeyedList(this.#end);
+  #drawnChoice = '';
 
   nodes = [this.#saleName, this.#toggle, this.#menu];
 
@@ -72,14 +74,14 @@ export class Sidebar {
       !hasLevels || group === 'overview' || (group === 'house') === isUp));
     setText(this.#saleName, sale === null || (isUp && !page.readsSale) ? '' : saleNameOf(sale));
     this.#drawChoice(sale, key === 'settlement' ? texts.staff.allSales : texts.staff.withoutSale);
-    this.#drawPages(entries);
-    this.#drawEnd(hasLevels && !isUp ? hashOf(['operators', ofHouse[0]]) : null, sale, page.help);
     const count = sale === null ? 0 : countOfWork(openWork?.entries ?? [], sale);
-    this.#badge.hidden = count === 0;
-    setText(this.#badge, formatWhole(count));
-    // The count goes into the link's title, so that it is not part of the link's accessible name.
-    const words = count === 0 ? '' : texts.work.count({ count });
-    this.#badge.parentElement?.setAttribute('title', words);
+    this.#drawPages(entries, count);
+    const up = hashOf(['operators', ofHouse[0]]);
+    this.#endList.show([
+      ...hasLevels && !isUp ? [element('a', { href: up }, GROUPS.house)] : [],
+      element('a', { href: listHashOf(sale?.id ?? null) }, texts.staff.forGuests),
+      helpLink(page.help),
+    ].map((link) => keyed(link.textContent ?? '', link)));
     this.#toggle.toggleAttribute('data-has-work', count > 0);
   }
 
@@ -123,50 +125,32 @@ export class Sidebar {
     const options = [...all.map((one) => [saleNameOf(one), one.id]).reverse(), [none, '']];
     this.#choice.hidden = all.length === 0;
     // An unchanged list is left alone, since the user may have it open.
-    if (!this.#hasChanged('choice', [options, sale?.id, location.hash])) return;
+    const drawn = JSON.stringify([options, sale?.id, location.hash]);
+    if (drawn === this.#drawnChoice) return;
+    this.#drawnChoice = drawn;
     this.#choice.replaceChildren(...options.map(([words, id]) => new Option(words, id)));
     this.#choice.value = sale?.id ?? '';
   }
 
-  /** @param {Entry[]} entries */
-  #drawPages(entries) {
-    if (!this.#hasChanged('pages', entries)) return;
-    const focused = this.#pages.querySelector(':focus')?.getAttribute('href');
-    /** @type {HTMLElement[]} */
-    const links = entries.map(({ key, name, href, isCurrent }) => (
-      element('a', { href, ariaCurrent: isCurrent ? 'page' : null },
-        name, key === 'overview' ? this.#badge : '')));
-    this.#pages.replaceChildren(...Object.entries(GROUPS).flatMap(([group, words]) => {
-      const own = links.filter((_, i) => entries[i].group === group);
-      if (own.length === 0 || words === '') return own;
-      const label = element('span', { className: 'frame-group', id: newId('group') }, words);
-      const box = element('div', { role: 'group' }, label, ...own);
-      box.setAttribute('aria-labelledby', label.id);
-      return [box];
+  /**
+   * @param {Entry[]} entries
+   * @param {number} count of the open work
+   */
+  #drawPages(entries, count) {
+    // The count goes into the link's title, so that it is not part of the link's accessible name.
+    const badge = element('span', { className: 'chip frame-badge', ariaHidden: 'true' },
+      formatWhole(count));
+    const linkOf = (/** @type {Entry} */ { key, name, href, isCurrent }) => {
+      const title = key === 'overview' && count > 0 ? texts.work.count({ count }) : '';
+      return keyed(key, element('a', { href, title, ariaCurrent: isCurrent ? 'page' : null },
+        name, title && badge));
+    };
+    this.#pageList.show(Object.entries(GROUPS).flatMap(([group, words]) => {
+      /** @type {HTMLElement[]} */
+      const links = entries.filter((entry) => entry.group === group).map(linkOf);
+      if (links.length === 0 || words === '') return links;
+      return keyed(group, element('div', { role: 'group', ariaLabel: words },
+        element('span', { className: 'frame-group', ariaHidden: 'true' }, words), ...links));
     }));
-    links.find((link) => link.getAttribute('href') === focused)?.focus();
-  }
-
-  /**
-   * @param {string | null} up the address of the first page of the house
-   * @param {Api.Sale | null} sale
-   * @param {string} help
-   */
-  #drawEnd(up, sale, help) {
-    const forGuests = listHashOf(sale?.id ?? null);
-    if (!this.#hasChanged('end', [up, forGuests, help])) return;
-    this.#end.replaceChildren(
-      up === null ? '' : element('a', { href: up, textContent: texts.frame.wholeHouse }),
-      element('a', { href: forGuests, textContent: texts.staff.forGuests }), helpLink(help));
-  }
-
-  /**
-   * @param {'choice' | 'pages' | 'end'} part
-   * @param {unknown} content
-   */
-  #hasChanged(part, content) {
-    const before = this.#drawn[part];
-    this.#drawn[part] = JSON.stringify(content);
-    return this.#drawn[part] !== before;
   }
 }

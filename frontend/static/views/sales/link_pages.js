@@ -1,6 +1,7 @@
 // The pages Print and Screens, which lead to other pages. Screens also steers the projectors.
 
 import { element } from '../../parts/element.js';
+import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { hashOf } from '../../parts/router.js';
 import { listHashOf, saleHashOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -14,7 +15,7 @@ class LinkPage {
   #sale;
   #linksOf;
   #list = element('ul', { className: 'link-list' });
-  #drawn = '';
+  #rows = new KeyedList(this.#list);
 
   root = element('div', { className: 'view sheet' }, this.#list);
 
@@ -36,11 +37,8 @@ class LinkPage {
 
   draw() {
     const links = this.#linksOf(this.#sale.sale).filter(({ isShown }) => isShown);
-    const drawn = JSON.stringify(links);
-    if (drawn === this.#drawn) return;
-    this.#drawn = drawn;
-    this.#list.replaceChildren(...links.map(({ name, hint, href }) => element('li', {},
-      element('a', { href, textContent: name }), element('p', { textContent: hint }))));
+    this.#rows.show(links.map(({ name, hint, href }) => keyed(name, element('li', {},
+      element('a', { href, textContent: name }), element('p', { textContent: hint })))));
   }
 }
 

@@ -7,8 +7,9 @@ import { chooseScreen } from '../../connection/staff_requests.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { ITEMS_POLL_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
-import { element, replaceKeepingFocus } from '../../parts/element.js';
+import { element } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { texts } from '../../texts/staff_texts.js';
 
 /** @typedef {[words: string, screen: Api.Screen]} Choice */
@@ -17,7 +18,7 @@ export class ScreenChoice {
   #whole = new SaleWatch(() => this.#draw(), ITEMS_POLL_MS);
   #items = new ItemWatch(() => this.#draw());
   #rows = element('div', { className: 'screen-choices' });
-  #drawn = '';
+  #list = new KeyedList(this.#rows);
   root = element('section', { className: 'panel screen-choice', hidden: true },
     element('h3', { textContent: texts.projector.title }),
     element('p', { className: 'note', textContent: texts.projector.hint }), this.#rows,
@@ -35,16 +36,13 @@ export class ScreenChoice {
   #draw() {
     const { sale } = this.#whole;
     const rows = sale === null ? [] : choicesOf(sale, this.#items.all);
-    const drawn = JSON.stringify([sale?.id, sale?.screen, rows]);
-    if (drawn === this.#drawn) return;
-    this.#drawn = drawn;
-    replaceKeepingFocus(this.#rows, ...rows.map((row) => element('div', {},
+    this.#list.show(rows.map((row, i) => keyed(i, element('div', {},
       ...row.map(([words, screen]) => {
         const node = button(words, () => this.#choose(screen), 'button data');
         node.name = keyOf(screen);
         node.setAttribute('aria-pressed', String(node.name === keyOf(sale?.screen)));
         return node;
-      }))));
+      })))));
   }
 
   /** @param {Api.Screen} screen */
