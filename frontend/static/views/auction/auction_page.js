@@ -171,7 +171,7 @@ class Parts {
     this.nodes = [
       this.#gallery.root,
       element('div', { className: 'lot-side' },
-        element('div', { className: 'lot-line' }, this.#number, this.#watch.root,
+        element('div', { className: 'lot-line label' }, this.#number, this.#watch.root,
           new ShareLink(() => `lots/${encodeURIComponent(id)}`).root),
         heading, this.#notes, this.#estimate, this.#units, this.#sale),
       this.#details,

@@ -58,7 +58,7 @@ export class BidForm {
   });
   #submit = guarded(element('button', { className: 'button button-primary' }));
   #typedCost = element('p', { className: 'typed-cost' });
-  #hint = element('p', { className: 'form-hint' });
+  #hint = element('p', { className: 'form-hint label' });
   #status = statusLine();
   #isFormOpen = false;
   #paddleWords = '';

@@ -82,7 +82,7 @@ function bidRow(bid) {
 
 function amountCell({ amount, currency, retracted_by: retractedBy, isVoided }) {
   const money = formatPrice(amount, currency);
-  const mark = (textContent) => element('span', { className: 'bid-mark', textContent });
+  const mark = (textContent) => element('span', { className: 'bid-mark label', textContent });
   if (isVoided) return [mark(texts.lot.bidVoided), element('s', {}, money)];
   return retractedBy === '' ? [money] : [mark(texts.lot.newPrice), money];
 }
@@ -95,6 +95,6 @@ function bidderCell({ bidder, automatic, retracted_by: retractedBy, isVoiding, s
       : texts.lot.retracted({ bidder: nameOf(retractedBy), leader: nameOf(bidder) })];
   }
   const name = nameOf(bidder);
-  const mark = element('span', { className: 'bid-mark', textContent: texts.lot.automatic });
+  const mark = element('span', { className: 'label', textContent: texts.lot.automatic });
   return automatic ? [name, ' ', mark] : [name];
 }

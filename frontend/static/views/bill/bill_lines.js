@@ -37,7 +37,7 @@ export function chargeLines(invoice, { store }, actionsOf) {
   const rowOf = (/** @type {Api.InvoiceLine} */ line) => {
     const isLot = line.kind === 'hammer';
     const image = isLot ? store.auctions.get(line.auction_id ?? '')?.images?.[0] : undefined;
-    const picture = element('div', { className: 'line-picture' },
+    const picture = element('div', { className: 'thumbnail' },
       image ? element('img', { alt: '', src: pathOf(image.small) }) : '');
     const waiting = invoice.delivery?.method === 'deliver' ? texts.checkout.toSend
       : texts.checkout.toCollect;

@@ -79,7 +79,7 @@ export class PartyPanel {
   #balance = element('p', { className: 'bill-balance' });
   #cardNotes = element('div', { className: 'saved-card-offer' });
   #notes = element('ul', { className: 'party-notes data' });
-  #list = element('ul', { className: 'bill-lines', ariaLabel: texts.checkout.thisBill });
+  #list = element('ol', { className: 'bill-lines', ariaLabel: texts.checkout.thisBill });
   #lines = new KeyedList(this.#list);
   #foot = element('div', { className: 'party-foot' });
   #documents = element('p', { className: 'note data' });

@@ -72,7 +72,7 @@ export class PartyPage {
 
   status = new FormStatus(this.#said);
   /** The list, and what a subclass puts beside it. */
-  list = element('div', { className: 'bill-list' });
+  list = element('div', { className: 'list-and-box' });
   /** The entries of the menu for all parties. */
   files = element('div', { className: 'menu-group' });
 
@@ -87,6 +87,8 @@ export class PartyPage {
       maxLength: BIDDER_BYTES, enterKeyHint: 'search',
       placeholder: texts.checkout.next({ list: kind.list }),
     }));
+    // The placeholder says more than the label, which stays for screen readers.
+    this.#search.root.firstElementChild?.classList.add('visually-hidden');
     this.panel = new PartyPanel(model, kind, {
       changed: () => this.#frame.refresh(), finished: () => this.#goToSearch(),
       find: (text) => this.#find(text),

@@ -8,6 +8,7 @@ import { formatPercent, formatWhole } from '../../format/locale.js';
 import { REQUEST_TIMEOUT_MS } from '../../limits.js';
 import { button } from '../../parts/controls.js';
 import { element, replaceKeepingFocus } from '../../parts/element.js';
+import { fold } from '../../parts/fold.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { Menu } from '../../parts/menu.js';
 import { saleNameOf } from '../../parts/sale_words.js';
@@ -136,11 +137,9 @@ export class ReportPage {
    * @returns {HTMLDetailsElement}
    */
   #fold(title, note, ...content) {
-    const fold = element('details', {},
-      element('summary', {}, element('b', {}, title), ' ', element('small', {}, note)),
-      element('div', {}, ...content));
-    fold.addEventListener('toggle', () => this.#showFolded());
-    return fold;
+    const line = element('span', {}, title, ' ',
+      element('span', { className: 'fold-values' }, note));
+    return Object.assign(fold(line, ...content), { ontoggle: () => this.#showFolded() });
   }
 
   /**

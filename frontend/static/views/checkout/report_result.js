@@ -81,7 +81,8 @@ function stepsToIncome({ premium, consignors, whole_income: income }, { total, u
 export function calculation(title, steps, currency) {
   const rows = steps.map(({ words, note = '', amount, isSum }) => (
     element('tr', { className: isSum ? 'is-sum' : '' },
-      element('th', { scope: 'row' }, words, ' ', note && element('small', {}, note)),
+      element('th', { scope: 'row' }, words, ' ',
+        note && element('small', { className: 'label' }, note)),
       element('td', {}, moneyOf(amount, currency)))));
   return element('section', { className: 'report-sums' }, element('h3', {}, title),
     element('table', { ariaLabel: title }, element('tbody', {}, ...rows)));

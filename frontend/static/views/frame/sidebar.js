@@ -21,7 +21,7 @@ const FEW_PAGES = 2;
 
 export class Sidebar {
   #model;
-  #saleName = element('p', { className: 'frame-sale data' });
+  #saleName = element('p', { className: 'frame-sale data label' });
   #toggle = button(texts.frame.menu, () => this.#setOpen(!this.#isOpen), 'button frame-toggle');
   #choice = element('select', { name: 'sale', className: 'data', ariaLabel: texts.staff.sale });
   #pages = element('nav', { className: 'frame-pages', ariaLabel: texts.operators.title });
@@ -150,7 +150,7 @@ export class Sidebar {
       const links = entries.filter((entry) => entry.group === group).map(linkOf);
       if (links.length === 0 || words === '') return links;
       return keyed(group, element('div', { role: 'group', ariaLabel: words },
-        element('span', { className: 'frame-group', ariaHidden: 'true' }, words), ...links));
+        element('span', { className: 'frame-group label', ariaHidden: 'true' }, words), ...links));
     }));
   }
 }

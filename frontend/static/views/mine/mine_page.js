@@ -180,7 +180,7 @@ class Group {
   #decorate(card, lot) {
     if (this.#kind !== 'outbid' && this.#kind !== 'leading') return;
     const note = card.querySelector('.own-note')
-      ?? card.appendChild(element('span', { className: 'own-note' }));
+      ?? card.appendChild(element('span', { className: 'own-note label' }));
     const { identity } = this.#model;
     const most = highestOffer(lot.id, identity.name, voidedAt(lot, identity)) ?? 0;
     const maximum = most > lot.current_bid

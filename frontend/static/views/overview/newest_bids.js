@@ -107,7 +107,7 @@ function rowOf({ lot, timestamp, bidder, amount }) {
         className: 'data', href: hashOf(['auctions', lot.id]), name: `bid-${lot.id}-${amount}`,
         textContent: `${lot.lot_number} · ${shortened(lot.name, SALE_NAME_SHOWN)}`,
       }),
-      element('p', {}, timeElement(timestamp), paddle ? '' : ' · ',
+      element('p', { className: 'label' }, timeElement(timestamp), paddle ? '' : ' · ',
         element('span', { className: paddle ? 'visually-hidden' : 'data' }, ` ${name}`))),
     paddle ? element('span', { className: 'bid-paddle data', ariaHidden: 'true', title: name },
       paddle) : '',

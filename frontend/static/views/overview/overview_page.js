@@ -6,7 +6,7 @@ import { SetupWatch } from '../../connection/setup.js';
 import { sendLiveAct } from '../../connection/staff_requests.js';
 import { salePath } from '../../connection/writes.js';
 import { GUEST_COUNTS_POLL_MS, SETUP_NOTICES_POLL_MS } from '../../limits.js';
-import { element, setData, setText } from '../../parts/element.js';
+import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -20,6 +20,9 @@ import { Figures } from './figures.js';
 import { NewestBids } from './newest_bids.js';
 import { SaleActions } from './sale_actions.js';
 import { Services } from './services.js';
+
+/** @type {Record<string, string>} */
+const CHIPS = { OPEN: 'chip is-good', PAUSED: 'chip is-paused' };
 
 export class OverviewPage {
   #model;
@@ -37,7 +40,7 @@ export class OverviewPage {
   #steps = new NextSteps(() => this.draw());
   #services = new Services(() => this.draw());
   #name = element('h2', { className: 'page-title sale-name data' });
-  #state = element('span', { className: 'sale-state' });
+  #state = element('span');
   #time = element('span');
   #unlisted = element('p', { className: 'note', textContent: texts.staff.unlisted });
   #workPanel;
@@ -68,7 +71,7 @@ export class OverviewPage {
     this.root = element('div', { className: 'view overview' },
       element('div', { className: 'page-head' },
         element('div', { className: 'overview-title' }, this.#name,
-          element('p', { className: 'sale-facts' }, this.#state, ' ', this.#time)),
+          element('p', { className: 'sale-facts label' }, this.#state, ' ', this.#time)),
         this.#actions.root),
       messages, this.#notices.root, this.#unlisted, this.#figures.root, this.#columns);
   }
@@ -95,7 +98,7 @@ export class OverviewPage {
     const isComing = sale.state === 'PREVIEW';
     setText(this.#name, saleNameOf(sale));
     setText(this.#state, stateWord(sale));
-    setData(this.#state, 'state', sale.state);
+    this.#state.className = CHIPS[sale.state] ?? 'chip';
     this.#drawTimes();
     noteIfRehearsed(sale);
     this.#unlisted.hidden = sale.listed;

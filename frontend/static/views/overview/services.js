@@ -15,7 +15,7 @@ export class Services {
   /** @type {Loader<Api.CardStatus>} */
   #cards;
 
-  root = element('ul', { className: 'services' });
+  root = element('ul', { className: 'services label' });
   #list = new KeyedList(this.root);
 
   /** @param {() => void} onChange */

@@ -14,7 +14,7 @@ export class PlainList {
   #welcome;
   #recent;
   #start;
-  #totals = element('p', { className: 'list-totals' });
+  #totals = element('p', { className: 'list-totals label' });
   #isShown = false;
   #drawnAt = -Infinity;
 

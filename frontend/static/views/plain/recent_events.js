@@ -31,7 +31,7 @@ export class RecentEvents {
     this.#list.show(store.events.slice(-RECENT_EVENTS_SHOWN).reverse().map(({ serial, event }) => (
       keyed(serial, element('li', {},
         element('p', {}, ...sentenceWithLot(event, store.auction(event.auction_id))),
-        element('time', { textContent: ageOf(event.timestamp, clock.now()) }))))));
+        element('time', { className: 'label' }, ageOf(event.timestamp, clock.now())))))));
   }
 }
 

@@ -70,6 +70,7 @@ export class LotTable {
   constructor(model, edit) {
     this.#model = model;
     this.#edit = edit;
+    this.#search.root.firstElementChild?.classList.add('visually-hidden'); // the placeholder has it
     this.#search.control.addEventListener('input', () => this.draw());
     this.#selectAll.control.addEventListener('change', () => {
       const { checked } = this.#selectAll.control;
@@ -156,7 +157,7 @@ export class LotTable {
       endOf(lot)].filter(Boolean).join(' · ');
     return this.#table.row(id, [
       element('div', {}, box,
-        element('span', { className: 'lot-thumbnail' }, pictureOf(lot.images[0]?.small)),
+        element('span', { className: 'thumbnail' }, pictureOf(lot.images[0]?.small)),
         element('div', {}, link, element('small', { className: 'data' }, facts)),
         lot.live ? element('span', { className: 'chip' }, texts.staff.live) : ''),
       formatPrice(lot.rules?.price ?? lot.current_bid, currency),

@@ -38,7 +38,7 @@ export class LotsPage {
     });
     this.root = element('div', { className: 'view sheet lots-page' },
       messages, this.#empty,
-      element('div', { className: 'lots-and-editor' }, this.#table.root, this.#editor.root));
+      element('div', { className: 'list-and-box' }, this.#table.root, this.#editor.root));
   }
 
   /** @param {import('../frame/page_sale.js').Address} address */

@@ -45,7 +45,7 @@ export class ImageField {
       this.#add.append(
         this.#chooser(texts.selling.chooseImages, 'button', { multiple: true }),
         this.#chooser(texts.selling.takeImage, 'button image-camera', { capture: 'environment' }),
-        element('span', { className: 'image-hint', textContent: texts.selling.dropImages }));
+        element('span', { className: 'image-hint label', textContent: texts.selling.dropImages }));
     }
     this.root = element('fieldset', { className: 'images' },
       element('legend', { textContent: title }),
@@ -204,9 +204,9 @@ class Tile {
         src: `api/images/${image.small}`, alt: '', draggable: false, // the whole tile is dragged
       }));
     }
-    this.#earlier = button('←', () => actions.move(this, -1), '');
-    this.#later = button('→', () => actions.move(this, 1), '');
-    this.#remove = button('×', () => actions.remove(this), '');
+    this.#earlier = button('←', () => actions.move(this, -1), 'text-button');
+    this.#later = button('→', () => actions.move(this, 1), 'text-button');
+    this.#remove = button('×', () => actions.remove(this), 'text-button');
     this.#retry = button(texts.shell.retry, () => this.upload());
     this.root = element('li', { className: 'image-tile', draggable: true }, this.#view,
       this.#progress, element('div', { className: 'image-trouble' }, this.#problem, this.#retry),

@@ -71,7 +71,7 @@ export class RuleOptions {
   #saleCurrency = null;
   #saleValues = '';
   #hasEnd = true;
-  #summary = element('p', { className: 'rules-summary' });
+  #summary = element('p', { className: 'rules-summary label' });
   #details;
   #format = new Field(texts.selling.format, select('format', FORMATS));
   #live = check('live', texts.selling.live);
