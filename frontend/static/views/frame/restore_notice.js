@@ -43,7 +43,6 @@ export async function offerRestorePage({ identity, restore }) {
     : texts.restore.numbersWarning;
   const link = element('a', { className: 'button button-primary', href: RESTORE_PAGE },
     texts.restore.open);
-  link.addEventListener('click', () => link.closest('dialog')?.close(''));
   const body = document.createDocumentFragment();
   body.append(element('p', {}, warning),
     element('p', {}, identity.isOperator ? link : texts.restore.askOperator));

@@ -205,9 +205,6 @@ export class SaleActions {
       assertRequestError(error);
       list.draw(sale, { entries: this.#model.openWork?.entries ?? [], state: 'failed' });
     }
-    list.root.addEventListener('click', ({ target }) => {
-      if (target instanceof HTMLAnchorElement) target.closest('dialog')?.close();
-    });
     return [element('h3', { textContent: texts.work.title }), list.root];
   }
 

@@ -69,10 +69,9 @@ export class ShortForm {
   /** Shows the form in a dialog. */
   async ask() {
     if (!this.#isEdited) this.#fill('', '');
-    const link = linkToAllRules();
-    link.addEventListener('click', () => link.closest('dialog')?.close());
     const id = await askAndSend({
-      title: texts.plain.start, action: texts.plain.submit, content: [this.#fields, link],
+      title: texts.plain.start, action: texts.plain.submit,
+      content: [this.#fields, linkToAllRules()],
       read: () => this.#read(), send: (fields, onRetry) => this.#send(fields, onRetry),
     });
     if (id !== null) this.#onCreated(id);
