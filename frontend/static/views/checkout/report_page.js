@@ -287,9 +287,10 @@ function billsOf(report) {
   const { amount, hammer, total, balance } = texts.invoice;
   const unlessZero = (/** @type {Row[]} */ ...rows) => (
     rows.filter(([, ...amounts]) => amounts.some((one) => one !== 0)));
+  const names = { ...FREE_LINES, charge: texts.report.buyerCharges };
   const kinds = /** @type {(keyof FREE_LINES)[]} */ (Object.keys(FREE_LINES));
   /** @type {Row[]} */
-  const freeLines = kinds.map((kind) => [FREE_LINES[kind], report[kind]]);
+  const freeLines = kinds.map((kind) => [names[kind], report[kind]]);
   return [{
     heads: [texts.checkout.buyers, amount],
     rows: [[hammer, report.hammer], ...unlessZero([texts.checkout.premium, report.premium],
@@ -303,7 +304,7 @@ function billsOf(report) {
     heads: [texts.checkout.consignors, amount],
     rows: unlessZero([hammer, consignors.hammer],
       [texts.invoice.commission, -consignors.commission],
-      [FREE_LINES.charge, -consignors.charges], [texts.checkout.tax, -consignors.tax]),
+      [texts.report.sellerCharges, -consignors.charges], [texts.checkout.tax, -consignors.tax]),
     sums: [
       [total, consignors.total], [texts.checkout.paidOutSum, consignors.paid],
       [balance, consignors.balance],
