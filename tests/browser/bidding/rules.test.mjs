@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 
-import { expectCount, expectText } from '../harness/expect.mjs';
+import { expectCount, expectText, expectValue } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { GavelProcess } from '../servers/gavel_process.mjs';
 
@@ -51,6 +51,33 @@ scenario('with maximum bids the auction bids for each bidder, and maximums stay 
       // The winner's maximum stays secret after the end.
       assert.doesNotMatch(await dashboard.page.content(), /\$121/);
     });
+  });
+
+scenario('minus and plus step a maximum, and the question about a high one calls it a maximum',
+  async (dashboard) => {
+    const { sale, dialog } = dashboard;
+    const press = (name, place = sale) => place.getByRole('button', { name, exact: true }).click();
+    const field = sale.getByLabel('Your maximum', { exact: true });
+    await dashboard.sell({ name: 'Steps', startingBid: '50', options: async (form) => {
+      await form.getByLabel('Maximum bids').check();
+      await stepsOf('5')(form);
+    } });
+    await dashboard.bidAs('ann');
+    await press('Set a maximum');
+    for (const [way, amount] of [['higher', 50], ['lower', 50], ['higher', 55], ['higher', 60], ['lower', 55]]) {
+      await press(`One step ${way}`);
+      await expectValue(field, `${amount}.00`);
+    }
+    await press('Bid up to $55');
+    await expectText(dashboard.standing, 'You lead at $50, your maximum is $55.');
+    await press('Raise your maximum');
+    await press('One step higher');
+    await expectValue(field, '60.00');
+    await field.fill('9000');
+    await press('Bid up to $9,000');
+    await expectText(dialog.getByRole('heading'), 'Set a maximum of $9,000?');
+    await press('Bid up to $9,000 anyway', dialog);
+    await expectText(dashboard.standing, 'You lead at $50, your maximum is $9,000.');
   });
 
 scenario('eBay’s increments give the lowest valid bid', async (dashboard) => {

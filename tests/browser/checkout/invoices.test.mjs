@@ -137,8 +137,9 @@ scenario('an operator enters the house’s details and the fees of a sale', asyn
   [sale] = (await operator.request('GET', '/api/sales')).sales;
   assert.deepEqual(sale.fees, FEES);
 
+  await dashboard.unfold();
   await field(page, 'Tax on the hammer price in %').fill('7');
-  await field(dashboard.createForm, 'Title').fill('Lamp');
+  await field(page, 'Title').fill('Lamp');
   await field(page, 'Starting bid').fill('100');
   await press(page, 'Sell this lot');
   await expectText(main(dashboard), /is lot 1 of the sale/);
@@ -315,7 +316,7 @@ scenario('of two clerks who take the same payment, one is refused', async (dashb
   await field(dialog, 'Amount').fill('10');
   await finish(dashboard, 'Record');
   await expectText(balance(dashboard), 'To pay €91.00');
-  await dashboard.go('#/operators/settlement');
+  await dashboard.go('#/operators/sales/none/settlement');
   await expectCount(page.getByRole('link', { name: 'Not paid yet' }), 1);
   const mark = page.waitForRequest((request) => request.method() === 'POST');
   await field(page, 'Collected: Lamp').click();
@@ -343,6 +344,7 @@ scenario('a credit note, refund and payout leave a report without open balances'
   await dashboard.inspect('report');
 
   await follow('Checkout');
+  await expectText(shown(page.locator('h2')), 'Checkout');
   await dashboard.chooseMore('Issue all invoices');
   await finish(dashboard, 'Issue');
   await expectText(main(dashboard), /Documents issued: 2\./);

@@ -169,11 +169,38 @@ testOnce('the desk is asked before a parcel goes to a changed address', { timeou
   const cleo = await room.visit('Cleo', 'clerk', `#/operators/sales/${sale.id}/overview`);
   await cleo.shows('.work-list', parcels.movedCount({ count: 1 }));
   await cleo.follow(room.texts.work.check);
+  await cleo.shows('.party-list', 'Ann Lee', parcels.newAddress);
+  await cleo.part('.party-row button').click();
   await cleo.press(parcels.send);
   await cleo.shows('dialog', '9 Far Street', parcels.moved, '2 Ann Road');
   await cleo.inspect('changed-address');
   await cleo.confirm(parcels.sendMoved);
-  await cleo.shows('.parcels', 'Sent on', '9 Far Street, Australia');
+  await cleo.shows('.parcel-note', 'Sent on', '9 Far Street, Australia');
+  assert.deepEqual(room.problems, []);
+});
+
+testOnce('the desk is asked before a parcel goes without an address', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { texts: { parcels }, sale } = room;
+  await room.operator.request('PATCH', `/api/sales/${sale.id}`, { delivery: true });
+  const ann = await room.seat('Ann Lee', '71');
+  const move = (address) => ann.request('PUT', `/api/accounts/${ann.number}/address`, { address });
+  await sellLot(room, ann, 50);
+  await move('2 Ann Road');
+  const path = `invoices/${ann.number}`;
+  await room.api('PUT', `${path}/delivery`, { method: 'deliver' });
+  await room.api('PUT', `${path}/delivery/postage`, { amount: 0 });
+  await room.api('POST', `${path}/payments`, { amount: 50, method: 'transfer' });
+  const cleo = await room.visit('Cleo', 'clerk',
+    `#/operators/sales/${sale.id}/checkout?party=${ann.number}`);
+  await cleo.shows('.parcel-note', '2 Ann Road');
+  await move('');
+  await cleo.shows('.parcel-note', parcels.noAddress);
+  await cleo.press(parcels.send);
+  await cleo.shows('dialog', parcels.noAddress);
+  await cleo.confirm(parcels.sendUnaddressed);
+  await cleo.shows('.parcel-note', 'Sent on');
+  assert.equal((await room.api('GET', path)).invoice.delivery.state, 'done');
   assert.deepEqual(room.problems, []);
 });
 
@@ -210,7 +237,7 @@ testOnce('an offer states the amount for all units, and asks first', { timeout }
   await act('bid', { bidder: `#${ann.number}`, amount: 100 });
   await act('corrections', { kind: 'award', reason: 'other', bidder: `#${bob.number}`, price: 110 });
   const otto = await room.visit('Otto', 'operator', '#/operators/settlement');
-  await otto.shows('.settlement-table', '6 × €110.00 = €660.00', '6 × €100.00 = €600.00');
+  await otto.shows('.party-list .fold', '6 × €110.00 = €660.00', '6 × €100.00 = €600.00');
   await act('offer', { bidder: `#${ann.number}` });
 
   await ann.go('#/mine/purchases');

@@ -30,8 +30,8 @@ test('each winner has a printed bill, the file has each sold lot, and a guest se
     await desk.openPage('Collection');
     await desk.press('Print all');
     await expectEqual(() => desk.page.evaluate(() => window.printed), true);
-    await expectCount(desk.page.locator('.paper > section'), 2);
-    await expectText(desk.page.locator('.paper'), /Cash or card at the desk\./);
+    await expectCount(desk.page.locator('.papers > section'), 2);
+    await expectText(desk.page.locator('.papers'), /Cash or card at the desk\./);
 
     const csv = await desk.page.evaluate(async () => (await fetch('api/settlement?format=csv')).text());
     const [header, ...rows] = csv.trim().split(/\r?\n/).map((line) => line.split(','));

@@ -254,7 +254,7 @@ async function refund(desk) {
   await desk.expectPrinted('credit', invoice.creditNote({ number: 5 }), invoice.amends, money(-15));
 }
 
-async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin }) {
+async function closeTheBooks(desk, { api, lots, ann, bob, twin }) {
   const { texts, main, money, page } = desk;
   const { checkout, settlement } = texts;
   await desk.follow(texts.operators.lots);
@@ -305,14 +305,11 @@ async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin }) {
   await ann.placeBid(auction.id, 7);
   await api('POST', `auctions/${auction.id}/close`, {});
   await desk.follow(checkout.title);
-  await page.locator('.menu:not(.line-menu):visible > summary').click();
-  await page.getByRole('link', { name: settlement.byWinner }).click();
-  await expectWords(main, 'Vase', 'Lamp');
-  await eventually(() => assert.ok(page.url().endsWith(`/sales/${sale.id}/settlement`)));
   await desk.showSidebar();
   await desk.fill(page, { sale: '' });
+  await expectWords(main, 'Vase', 'Lamp');
   await desk.press(settlement.printAll);
-  await expectText(page.locator('.paper tbody th'), /^\d+\. Jam$/);
+  await expectText(page.locator('.papers tbody th'), /^\d+\. Jam$/);
   await desk.inspect('collection');
   await desk.press(settlement.payAll);
   await expectWords(main, settlement.outsideSales({ debts: settlement.nothingOwed }));

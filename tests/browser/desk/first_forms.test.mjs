@@ -58,6 +58,23 @@ test('the first forms', async (t) => {
     await room.operator.request('DELETE', `/api/sales/${weekly.id}`);
   });
 
+  await t.test('an empty limit means any amount in a new sale, as in an edited one', async () => {
+    await olga.go('#/operators/sales/new');
+    await olga.page.getByRole('radio', { name: 'A commercial sale' }).check();
+    await olga.unfold();
+    await olga.fill({ name: 'Week 2', guest_limit: '' });
+    await olga.shows('.limit-fields', 'Empty: any amount.');
+    await olga.press('Create the sale');
+    await olga.shows('h2', 'Week 2');
+    const weekly = (await get('sales')).sales.at(-1);
+    assert.equal(weekly.guest_limit, null);
+    await olga.openPage('Event');
+    await olga.unfold();
+    await olga.shows('.limit-fields', 'Empty: any amount.');
+    await olga.go('#/operators');
+    await room.operator.request('DELETE', `/api/sales/${weekly.id}`);
+  });
+
   await t.test('guests can give before the opening, where they see no tickets again', async () => {
     await olga.go(`#/operators/sales/${sale.id}/items`);
     await olga.press(room.texts.orders.addAppeal);

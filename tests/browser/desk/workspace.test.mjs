@@ -68,7 +68,10 @@ test('an address without a sale leads to its page of the likeliest sale', OPTION
     ['operators/guests', pathOf(room, 'guest_import'), 'Import guests'],
     ['operators/live', pathOf(room, 'live'), 'Live console'],
     ['operators/items', pathOf({ sale: next }, 'item_import'), 'Import items'],
-    ['sell', pathOf({ sale: next }, 'sell'), 'Sell'],
+    ['sell', pathOf({ sale: next }, 'lots?lot=new'), 'Lots'],
+    ['operators/page', pathOf({ sale: next }, 'edit?show=page'), 'Event'],
+    [`operators/sales/${room.sale.id}/parcels`, pathOf(room, 'checkout?show=send'), 'Checkout'],
+    ['operators/settlement', pathOf(room, 'checkout?show=offers'), 'Checkout'],
     [`sell/import?sale=${room.sale.id}`, pathOf(room, 'sell/import'), 'Sell'],
     [`operators/report?sale=${next.id}`, pathOf({ sale: next }, 'report'), 'Report'],
     ['operators/checkout?sale=', '#/operators/sales/none/settlement', 'Collection'],
@@ -99,7 +102,7 @@ test('the sidebar has only the pages of the role and of the sale', OPTIONS, asyn
   const room = await LiveRoom.open(t, browser(), server(), [{ name: 'Clock', ...TIMED }],
     { name: 'Fine art', fees: { premium: [{ percent: 20 }], commission: [{ percent: 10 }] } });
   const otto = await room.visit('Otto', 'operator', pathOf(room));
-  await expectText(sidebar(otto), 'Overview\nEdit the sale\nPublic page\nLots\nGuests\nPrint\n'
+  await expectText(sidebar(otto), 'Overview\nEvent\nLots\nGuests\nPrint\n'
     + 'Door\nBid entry\nScreens\nCheckout\nConsignors\nReport');
   await expectText(otto.page.locator('.figure').first(), /^Sold so far\s+£0$/);
   assert.doesNotMatch(await otto.page.locator('body').innerText(), /gift|raised/i);
@@ -295,8 +298,9 @@ test('typed-ahead keys do not settle a bill that lacks a lot or a pledge', OPTIO
 test('a rehearsal is marked on every page of its sale', OPTIONS, async (t) => {
   const room = await LiveRoom.open(t, browser(), server(), [{ name: 'Vase' }], { rehearsal: true });
   const otto = await room.visit('Otto', 'operator', pathOf(room));
-  for (const [key, { group, name }] of Object.entries(STAFF_PAGES)) {
+  for (const [key, { group, inSale }] of Object.entries(STAFF_PAGES)) {
     if (group === 'house') continue;
+    const { name } = STAFF_PAGES[inSale?.key ?? key];
     await otto.go(pathOf(room, key));
     await eventually(async () => assert.ok((await otto.page.title()).startsWith(name), key));
     const isOnTop = await otto.page.locator('.rehearsal-mark').evaluate((mark) => {
@@ -333,7 +337,6 @@ const IN_SIGHT = {
   auctioneer: ['.live-head'],
   checkout: ['.work-list > li', '.button-primary'],
   charges: ['.bill-balance'],
-  parcels: ['.empty'],
   settlement: ['tbody tr'],
   consignors: ['[name="party"]'],
   report: ['.button-primary', '.report-sources'],
@@ -356,9 +359,10 @@ test('each page shows its name, its main action and its first rows at once', OPT
   const otto = await room.visit('Otto', 'operator', pathOf(room));
   const { page } = otto;
   const faults = [];
-  for (const [key, { group, name }] of Object.entries(STAFF_PAGES)) {
+  for (const [key, { group, name, inSale }] of Object.entries(STAFF_PAGES)) {
     const query = key === 'checkout' ? `?party=${room.ann.number}` : '';
-    await otto.go(group === 'house' ? `#/operators/${key}` : pathOf(room, key) + query);
+    const path = pathOf(inSale ? { sale: { id: 'none' } } : room, key);
+    await otto.go(group === 'house' ? `#/operators/${key}` : path + query);
     await expectText(heading(otto), key === 'overview' ? 'Winter Gala' : name);
     await eventually(async () => assert.ok((await page.title()).startsWith(name), key));
     for (const size of [LAPTOP, PHONE]) {

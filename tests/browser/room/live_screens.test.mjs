@@ -141,10 +141,11 @@ for (const isLive of [true, false]) {
       for (const [name, live] of [['Chairs', true], ['Hamper', false]]) {
         await field('name').fill(name);
         await field('starting_bid').fill('20');
-        await field('live').setChecked(live);
+        await page.getByRole('radio', { name: live ? 'By the auctioneer' : 'On phones' }).check();
+        await otto.unfold();
         if (live) await field('units').fill('6');
         await press('Sell this lot');
-        await expectText(otto.createForm.locator('.form-end'), new RegExp(name));
+        await expectText(page.locator('.lot-editor .form-end'), new RegExp(name));
       }
 
       const sheet = await openImport(otto, room.operator, `#/sell/import?sale=${sale.id}`);

@@ -74,6 +74,7 @@ const OF_GUESTS = screensOf('guest', [
   ...['outbid', 'won', 'reserved', 'all rules', 'expired', 'extended', 'sealed', 'Vickrey',
     'scheduled', 'Dutch', 'cancelled', 'closed',
   ].map((kind) => [`a lot: ${kind}`, lot(kind), '.sale .price']),
+  ['a maximum', lot('all rules'), '.bid-form', ({ part }) => part('.bid-other').click()],
   ['a lot: live', ({ sales }) => `auctions/${sales.chairs.id}`, '.sale .price'],
   ['the live sale', ({ sales }) => `sales/${sales.live.id}/live`, '.live-ask'],
   ['giving and buying', inSale('/give'), '.item-card'],
@@ -95,6 +96,8 @@ const OF_STAFF = screensOf('operator', [
   ...['address', 'mail', 'cards', 'backup', 'off_site'].map((part) => [
     `setup: ${part}`, `operators/setup/${part}`, '.setup-part']),
   ['the next steps', ({ sales }) => `operators/sales/${sales.preview.id}`, '.next-steps'],
+  ['collection', 'operators/sales/none/settlement', '.settlement-table'],
+  ['a lot without a sale', 'operators/sales/none/sell', '#create-form'],
   ['importing lots', 'sell/import', '#import-form'],
   ['many bids', 'sell/bids', '#bulk-form'],
   ['editing a lot', ({ kinds }) => `sell?edit=${kinds.scheduled.id}`, '#create-form'],

@@ -81,7 +81,7 @@ scenario('a rehearsal gets no reserve of the catalogue', async (dashboard) => {
   const [{ id }] = await lotsOf(rehearsal);
   assert.equal((await operator.request('GET', `/api/auctions/${id}/reserve`)).reserve, null);
   await dashboard.go(`#/sell?sale=${rehearsal.id}`);
-  await dashboard.page.getByText('More rules').filter({ visible: true }).click();
+  await dashboard.unfold();
   await dashboard.page.getByText('Use no real one').filter({ visible: true }).waitFor();
 });
 

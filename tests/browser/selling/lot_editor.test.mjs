@@ -72,6 +72,20 @@ test('the form beside the list of lots', async (t) => {
     await expectCount(title, 0);
   });
 
+  await t.test('adds lots one after another, and keeps an unfinished one', async () => {
+    await olga.press('Add a lot');
+    await olga.fill({ name: 'Safari', starting_bid: '300' });
+    await edit('2. Lamp', 'Lamp');
+    await olga.press('Add a lot');
+    await expectValue(title, 'Safari');
+    await olga.page.getByRole('radio', { name: 'By the auctioneer' }).check();
+    await olga.inspect('new-lot');
+    await olga.press('Sell this lot');
+    await olga.shows('.lot-table', 'Safari', 'Live', '€300');
+    await expectCount(olga.part('.lot-editor [name="name"]:focus'), 1);
+    await expectValue(title, '');
+  });
+
   await t.test('keeps the kind, and only withdraws a lot, once the sale is open', async () => {
     await edit('1. Celadon vase', 'Celadon vase');
     await olga.page.getByRole('radio', { name: 'By the auctioneer' }).check();

@@ -135,16 +135,17 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   await press(page, 'Create the sale');
   await importCatalogue(dashboard);
   await follow(dashboard, 'One lot');
-  await createForm.getByLabel('Title').fill('Vase');
-  await createForm.getByLabel('Starting bid').fill('15');
-  await createForm.getByLabel('Lot number').fill('2');
-  await createForm.getByText('More rules').click();
-  await createForm.getByLabel('Maximum bids').uncheck();
-  await press(createForm, 'Sell this lot');
-  await expectText(dashboard.problemOf(createForm), 'Another lot of the sale has this number.');
-  await createForm.getByLabel('Lot number').fill('');
-  await press(createForm, 'Sell this lot');
-  await expectText(dashboard.statusOf(createForm), '“Vase” is lot 3 of the sale.');
+  const editor = page.locator('.lot-editor form');
+  await dashboard.unfold();
+  await editor.getByLabel('Title').fill('Vase');
+  await editor.getByLabel('Starting bid').fill('15');
+  await editor.getByLabel('Lot number').fill('2');
+  await editor.getByLabel('Maximum bids').uncheck();
+  await press(editor, 'Sell this lot');
+  await expectText(dashboard.problemOf(editor), 'Another lot of the sale has this number.');
+  await editor.getByLabel('Lot number').fill('');
+  await press(editor, 'Sell this lot');
+  await expectText(editor.locator('.form-status'), '“Vase” is lot 3 of the sale.');
 
   // Reserve and seller can change until the first bid.
   const [spring] = await sales();
@@ -361,7 +362,7 @@ scenario('operators correct bids, texts and results on the lot’s page', async 
   await finish(dashboard, 'Use this price');
   await ann.request('POST', `/api/auctions/${lamp.id}/offer/accept`, {});
   await dashboard.openPage('Checkout');
-  await expectText(shown(page.locator('.party-list td')), '£90.00\n£80.00\n£45.00');
+  await expectText(shown(page.locator('.party-list .bill td')), '£90.00\n£80.00\n£45.00');
 });
 
 scenario('the second sale begins with no total, lot 1 and whole limits', async (dashboard) => {
@@ -383,10 +384,12 @@ scenario('the second sale begins with no total, lot 1 and whole limits', async (
   await field(page, 'Lot 2').check();
   await pressAndConfirm(dashboard, 'Remove');
   await expectText(rows(dashboard).getByRole('link'), '1. Vase');
-  await dashboard.openPage('Edit the sale');
+  await dashboard.openPage('Event');
   await dashboard.unfold();
   await field(page, 'Seconds between').fill('0');
   await press(page, 'Save');
+  await expectText(page.locator('#sale-form'), /Saved\./);
+  await dashboard.openPage('Overview');
   await press(page, 'Open the sale');
   await dialog.getByLabel('Show it in the guests’ lists').check();
   await finish(dashboard, 'Open the sale');

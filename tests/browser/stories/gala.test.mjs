@@ -24,7 +24,7 @@ async function prepare(room, { otto }) {
   await otto.shows('main', texts.account.saved, texts.fees.unknownPlaceholders({ names: '{sum}' }));
   await otto.inspect('house');
   await otto.go(`#/sell?sale=${sale.id}`);
-  await otto.createForm.waitFor();
+  await otto.part('.lot-editor').waitFor();
   await otto.fill({ name: 'Quilt', starting_bid: '49', value: '30' });
   await otto.type('\n');
   await otto.follow(texts.selling.openLot);
@@ -240,7 +240,7 @@ async function repairCards(room, { ann, otto, stripe }) {
   await otto.shows('.bill-balance', `${checkout.toPayOut} ${sum}`);
 
   await otto.go('#/operators/report');
-  await otto.part('summary').getByText(room.texts.report.all, { exact: true }).click();
+  await otto.part('summary').filter({ hasText: room.texts.report.all }).click();
   await otto.shows('.payment-sums', words.byStripe, room.money(388.3));
   await otto.inspect('report-cards');
   const csv = await otto.downloadFromMenu(room.texts.report.payments);

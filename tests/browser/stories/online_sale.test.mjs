@@ -55,6 +55,8 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await olga.fill({ guest_limit: '500' });
     await olga.page.getByLabel('Guests with a saved card').check();
     await olga.press('Save');
+    await olga.shows('#sale-form', 'Saved.');
+    await olga.go(staffPage('overview'));
     await olga.shows('.next-steps', 'Let guests bid without waiting for the desk', 'Done');
     await operator.request('PATCH', `/api/sales/${id}`, {
       description: 'All of it pays for a library.', place: 'Online',
@@ -173,7 +175,11 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
   });
 
   const bill = async (name) => (await room.api('GET', `invoices/${guests[name].number}`)).invoice;
-  const parcelOf = (name) => olga.part('.parcels tr').filter({ hasText: name });
+  const openParcel = async (name) => {
+    await openBill(olga.page, name);
+    await olga.shows('.party-head h3', name);
+  };
+  const showList = () => olga.part('.page-actions .text-button').click();
   const asGuest = async ({ page }, method, path, data) => {
     const answer = await page.request.fetch(new URL(`/api/${path}`, page.url()).href,
       { method, data });
@@ -192,7 +198,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await eventually(async () => assert.equal(await olga.part('[name="name"]').inputValue(), 'Week 12'));
     await olga.part('[name="delivery"]').check();
     await olga.press('Save');
-    await olga.shows('h2', 'Week 12');
+    await olga.shows('#sale-form', 'Saved.');
     await olga.go(staffPage('sell/import'));
     await olga.fill({ cells: 'Lot,Title,Starting bid,Consignor\n1,Clock,100,Carl Weber\n'
       + '2,Lamp,50,Carl Weber\n3,Rug,80,Dee' });
@@ -204,11 +210,11 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await olga.shows('.import-form', '3 of 3 lots are for sale.');
     await olga.go(staffPage('sell'));
     await olga.fill({ name: 'Vase', starting_bid: '30' });
-    await olga.part('#create-form .more-options > summary').filter({ hasText: 'More rules' }).click();
+    await olga.unfold();
     await olga.fill({ seller: 'Eva Lind' });
-    await olga.part('#create-form .form-end .button-primary').click();
+    await olga.press('Sell this lot');
     await olga.confirm('Add 1 new consignor');
-    await olga.shows('#create-form', 'is lot 4');
+    await olga.shows('.lot-editor', 'is lot 4');
     assert.deepEqual((await room.api('GET', 'guests')).guests, []);
     assert.deepEqual((await room.api('GET', 'guests?waiting=1')).guests
       .filter(({ name }) => /Carl|Eva/.test(name)), []);
@@ -245,21 +251,25 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
   });
 
   await t.test('the desk sets the postage, and neither it nor a line is a gift', async () => {
-    await olga.follow('Parcels');
-    await olga.shows('.parcels', 'Ann', '1. Clock', '4. Vase', '2 <b>Ann Road', 'Cai', 'not chosen');
     for (const [name, amount] of [['Ann', '6.50'], ['Bea', '0']]) {
-      await olga.press('Set the postage', parcelOf(name));
+      await openParcel(name);
+      await olga.shows('.parcel-note', `2 <b>${name} Road`);
+      await olga.press('Set the postage');
+      if (name === 'Ann') await olga.shows('dialog', '2 <b>Ann Road', '1. Clock', '4. Vase');
       await olga.fill({ amount });
       await olga.confirm('Save');
+      await olga.shows('.parcel-note', `Postage: €${amount}`);
     }
-    await olga.shows('.parcels', '2 unpaid bills have their postage, but no invoice');
-    await olga.openPage('Checkout');
+    await showList();
     await olga.chooseMore('Issue all invoices');
     await olga.confirm('Issue');
     await olga.shows('.party-status', 'Documents issued: 2. 1 bill was left out');
-    await olga.follow('Parcels');
-    await olga.press('Collect', parcelOf('Cai'));
+    await olga.show('Not chosen 1');
+    await expectText(olga.part('.party-row button'), /^[^\n]*Cai[^\n]*$/);
+    await openParcel('Cai');
+    await olga.press('Collect');
     await olga.confirm('Save');
+    await olga.shows('.parcel-note', 'The buyer collects');
     await guests.Ann.page.getByRole('button', { name: 'Pay €162.50 by card' }).waitFor();
 
     await olga.go(staffPage('checkout'));
@@ -278,7 +288,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await expectValue(olga.dialog.getByLabel('Method'), 'transfer');
     await olga.confirm('Cancel');
     await room.api('POST', `invoices/${guests.Cai.number}/payments`, { amount: 96, method: 'cash' });
-    await olga.part('.page-actions .text-button').click();
+    await showList();
     await olga.shows('.party-list', 'To pay 1');
     await settleOpenBills(olga, 'Charge 1 saved card: €162.50');
     await olga.shows('.open-bills', 'Charged: 1 card');
@@ -297,7 +307,9 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await ann.shows('.purchases', 'The house owes you €36.00', 'your balance may change');
     await ann.shows('[data-kind="lost"]', 'Result voided');
     await olga.go(staffPage('parcels'));
-    await olga.press('Check the postage', parcelOf('Ann'));
+    await olga.shows('.party-list', 'Ann', 'Check the postage');
+    await openParcel('Ann');
+    await olga.press('Check the postage');
     await olga.shows('dialog', 'The lots to send have changed', 'The bill still has €6.50');
     await olga.confirm('Cancel');
     await correct({ kind: 'award', bidder: `#${ann.number}`, price: 30, force: true });
@@ -307,18 +319,21 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await olga.go(staffPage('overview'));
     await olga.shows('.work-list', '2 paid parcels are not sent');
     await olga.follow('Send');
-    await olga.press('Print 2 addresses');
+    await olga.chooseMore('Print 2 addresses');
     await expectText(olga.page.locator('.parcel-labels'),
       /From: Hill School, 1 Mill Lane, Hilltown.*Ann.*2 <b>Ann Road.*1\. Clock.*Bea/s);
     assert.equal(await countPages(olga, 'parcel-labels'), 1);
     for (const name of ['Ann', 'Bea']) {
-      await olga.press('Mark as sent', parcelOf(name));
+      await openParcel(name);
+      if (name === 'Ann') await olga.inspect('parcel');
+      await olga.press('Mark as sent');
       await olga.fill({ tracking: `DHL ${name} 1` });
       if (name === 'Bea') await olga.inspect('parcel-dialog');
       await olga.confirm('Mark as sent');
-      await expectText(parcelOf(name), /Sent on/);
-      if (name === 'Ann') await olga.inspect('parcels');
+      await olga.shows('.parcel-note', 'Sent on', `DHL ${name} 1`);
     }
+    await showList();
+    await olga.shows('.list-filter', 'Sent 2');
     await guests.Ann.shows('.purchases', 'Sent on', 'DHL Ann 1', '1. Clock');
     await guests.Ann.inspect('sent-parcel');
     await eventually(() => assert.equal(

@@ -96,7 +96,7 @@ test('an organiser sells tickets', async (t) => {
     await olga.fill({ guest_limit: '800' });
     await olga.inspect('ticket-limit');
     await olga.press('Save');
-    await olga.shows('.figures', 'Guests');
+    await olga.shows('#sale-form', 'Saved.');
     await expectSale({ guest_limit: 800, card_limit: 400, tickets_approve: true });
     await olga.go(staffPage('edit'));
     await olga.unfold();
@@ -106,6 +106,7 @@ test('an organiser sells tickets', async (t) => {
   });
 
   await t.test('the overview counts people, and a copy keeps the settings', async () => {
+    await olga.openPage('Overview');
     await olga.shows('.figure:nth-child(2) .figure-value', '9');
     await olga.chooseMore('Copy');
     await olga.confirm('Make the copy');
