@@ -254,7 +254,7 @@ TEST_CASE("a deposed leader does not refuse a bid that its successor accepts") {
         const std::string sale =
             made("/api/sales", {{"name", "Gala"}, {"currency", "EUR"}}, "/sale/id");
         const json fields{
-            {"name", "Lamp"}, {"starting_bid", 40}, {"sale_id", sale}, {"live", true}};
+            {"name", "Lamp"}, {"starting_bid", 80}, {"sale_id", sale}, {"live", true}};
         lot = "/auctions/" + made("/api/auctions", fields, "/auction/id");
         gateway.done("/api/sales/" + sale + "/open", json::object());
         gateway.done("/api" + lot + "/live", {{"act", "open"}});
