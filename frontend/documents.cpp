@@ -214,15 +214,17 @@ Money total_of(const json& lot, const Price& price) {
     return {price.each.units * units_of(lot)};
 }
 
-// Like "€80.00", or "6 × €100.00 = €600.00".
+// Like "€80", or "6 × €100 = €600". Lots without a currency keep the decimals of the first page.
 std::string amount_text(const Site& site, const json& lot, const Price& price) {
-    std::string total = format_amount(site.language, total_of(lot, price), currency_of(lot));
+    const auto whole = text_in(lot, "currency").empty() ? WholeAmount::with_decimals
+                                                        : WholeAmount::without_decimals;
+    std::string total = format_amount(site.language, total_of(lot, price), currency_of(lot), whole);
     if (units_of(lot) == 1) return total;
     return std::to_string(units_of(lot)) + " × " +
-           format_amount(site.language, price.each, currency_of(lot)) + " = " + total;
+           format_amount(site.language, price.each, currency_of(lot), whole) + " = " + total;
 }
 
-// Like "Highest bid €80.00 · Not sold".
+// Like "Highest bid €80 · Not sold".
 std::string price_line(const Site& site, const json& lot) {
     const Price price = price_of(site, lot);
     return joined({price.label + ' ' + amount_text(site, lot, price), price.note});

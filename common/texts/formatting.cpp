@@ -152,11 +152,16 @@ std::string format_message(const Catalogue::Message& message,
     return utf8_of(written);
 }
 
-std::string format_amount(const std::string& locale, Money amount, const std::string& currency) {
+std::string format_amount(const std::string& locale, Money amount, const std::string& currency,
+                          WholeAmount whole) {
     namespace number = icu::number;
     UErrorCode status = U_ZERO_ERROR;
-    const number::LocalizedNumberFormatter& format = kept(locale + ' ' + currency, [&] {
-        const int decimals = find_currency(currency).value_or(Currency()).minor_digits;
+    const bool is_brief =
+        whole == WholeAmount::without_decimals && amount.units % Money::units_per_whole == 0;
+    const std::string key = locale + ' ' + currency + (is_brief ? " whole" : "");
+    const number::LocalizedNumberFormatter& format = kept(key, [&] {
+        const int decimals =
+            is_brief ? 0 : find_currency(currency).value_or(Currency()).minor_digits;
         const icu::CurrencyUnit unit(icu::StringPiece(currency), status);
         require(status, currency);
         return number::NumberFormatter::withLocale(locale_of(locale))

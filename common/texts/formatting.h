@@ -27,8 +27,10 @@ void require_valid_messages(const Catalogue& texts);
 std::string format_message(const Catalogue::Message& message,
                            std::initializer_list<MessageArgument> arguments);
 
+enum class WholeAmount : std::uint8_t { with_decimals, without_decimals };
 // With the currency's decimals by ISO 4217, and further ones if the amount has them.
-std::string format_amount(const std::string& locale, Money amount, const std::string& currency);
+std::string format_amount(const std::string& locale, Money amount, const std::string& currency,
+                          WholeAmount whole = WholeAmount::with_decimals);
 // With up to four decimals.
 std::string format_number(const std::string& locale, double number);
 

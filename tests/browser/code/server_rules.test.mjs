@@ -209,7 +209,7 @@ scenario('the HTML of each kind of lot has the price of the dashboard', async (d
     'passed on': [{}, [...closed, ['offer', { bidder: 'ann' }], ['offer/accept', { bidder: 'ann' }]],
       'Sold for $20.00'],
     'six chairs': [{ sale_id: saleId, units: 6, live: true },
-      [correct({ kind: 'award', bidder: 'cy', price: 100 })], 'Sold for 6 × €100.00 = €600.00'],
+      [correct({ kind: 'award', bidder: 'cy', price: 100 })], 'Sold for 6 × €100 = €600'],
   };
   for (const [name, [rules, steps, line]] of Object.entries(kinds)) {
     const seller = rules.sale_id === undefined ? server() : operator;

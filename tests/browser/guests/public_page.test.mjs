@@ -90,7 +90,7 @@ test('the organiser’s story is the same beside her form, and with and without 
   const storyOf = ({ page }) => page.locator('.story:visible').evaluate((node) => (
     node.innerHTML.replaceAll(' target="_blank"', '')));
   const crawler = await stranger(t, url, { javaScriptEnabled: false });
-  await expectText(crawler.page.locator('#document'), /Gala.*Great Hall.*Old atlases\s+Starting bid €20\.00/s);
+  await expectText(crawler.page.locator('#document'), /Gala.*Great Hall.*Old atlases\s+Starting bid €20(?!\.)/s);
   const visitor = await stranger(t, url);
   await expectText(tabsOf(visitor), 'Event\nLots\nGive');
   await expectCount(visitor.cards, 2);

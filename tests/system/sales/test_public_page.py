@@ -94,11 +94,11 @@ class Crawlers(PublicTest):
     def test_links_lead_to_every_listed_lot_and_to_no_other(self):
         listed = {self.open_lot(self.gala, name=f"Lamp {number}.", starting_bid=number + 1,
                                 description="Long. " * 1600):
-                  (f"Lamp {number}.", f"£{number + 1}.00")
+                  (f"Lamp {number}.", f"£{number + 1}")
                   for number in range(130)}
         current = set(listed)
         past = self.sale(name="Last year")
-        listed[self.sold(past, self.ann, 70, name="Clock")] = ("Clock", "£70.00")
+        listed[self.sold(past, self.ann, 70, name="Clock")] = ("Clock", "£70")
         self.ask("POST", f"/sales/{past}/close")
         alone = self.ask("POST", "/auctions", {"name": "Vase", "starting_bid": 5}, 201)
         listed[alone["auction"]["id"]] = ("Vase", "$5.00")
