@@ -31,6 +31,7 @@ MOMENTARY = re.compile("|".join([
 END_OF_LOG = re.compile(r'"index":\d+,"time_us":\d+')  # in the first line of the heads
 # A new write has a new index and time, and these values follow from them.
 NEW_WRITE = re.compile(r" headers\.(etag|gavel-receipt)$"
+                       r"|\.(payments|payouts)\[\]\.act$"
                        r"|/parcels json\.invoice\.delivery\.parcels\[\]\.id$")
 # Requests after the start add rows, whose time varies, before the stored ones.
 AUDIT_ROWS = re.compile(r" /api/audit\S* json\.rows$")

@@ -40,6 +40,14 @@ def send(gavel: Installation, sent: Request) -> Answer:
     return answers[-1]
 
 
+def with_ordered_outbox(body: Any) -> Any:
+    """The outbox first lists the mails that were attempted, and which these are is chance."""
+    if not isinstance(body, dict) or not {"waiting", "failed", "mails"} <= body.keys():
+        return body
+    return body | {"mails": sorted(body["mails"], key=lambda mail: (mail["time"], mail["account"]),
+                                   reverse=True)}
+
+
 def response_of(answer: Answer) -> dict[str, Any]:
     response: dict[str, Any] = {
         "status": answer.status,
@@ -47,7 +55,7 @@ def response_of(answer: Answer) -> dict[str, Any]:
                     if name not in TRANSPORT_HEADERS}}
     kind = answer.headers.get("content-type", "")
     if re.match(r"application/(problem\+)?json(;|$)", kind) and answer.body:
-        response["json"] = answer.json
+        response["json"] = with_ordered_outbox(answer.json)
     elif kind.startswith("image/") or len(answer.body) > MAX_TEXT_BYTES:
         response["sha256"] = hashlib.sha256(answer.body).hexdigest()
     else:
