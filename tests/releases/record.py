@@ -29,8 +29,9 @@ Keys, credentials and lots expire, so libfaketime starts the servers at the date
 on. A test is skipped if another program uses them.
 
 These things are in no recording: the snapshot file of a single machine of 0.1, which needs 200,000
-entries; a transaction that is undecided at the stop; a restore that is unconfirmed at the stop; and
-saved settings with which a server would call another one."""
+entries; a transaction that is undecided at the stop; a restore that is unconfirmed at the stop; a
+server that waits because it is superseded; saved settings with which a server would call another
+one; and what `gavel restore --off-site` notes in setup.json."""
 
 from __future__ import annotations
 
@@ -229,8 +230,8 @@ class Recorder:
 
     def _undelivered(self, archive: Path, recording: dict[str, Any]) -> dict[str, str]:
         """The messages that the failing webhook gets when it works again, two hours later."""
-        count = sum(any(kind in body for kind in ('"won"', '.won"', '"dispute_'))
-                    for body in recording["delivered"].values())
+        kinds = ('"won"', '.won"', '"dispute_', '"payment_undone"')
+        count = sum(any(kind in body for kind in kinds) for body in recording["delivered"].values())
         if archive.name.startswith("export"):
             return {}  # it has the log only
         with open_folder(self._executable, archive, recording["setup"],

@@ -5,6 +5,7 @@ There is a class for each folder, such as Folder_0_1_machine."""
 from __future__ import annotations
 
 import base64
+import contextlib
 import functools
 import hashlib
 import hmac
@@ -23,6 +24,7 @@ from recording.installation import ADMIN
 from recording.interface import metrics_of
 from recording.scenario import WEBHOOK_SECRET
 from recording.steps import DAY_S
+from recording.steps.health_steps import MAILED_PROBLEM, ON_CALL, report_problem
 from recording.webhooks import ABSENT_RECEIVERS, messages_of, receivers
 
 from harness import passkey
@@ -31,6 +33,7 @@ from harness.fake_stripe import fake_stripe
 from harness.faults import CheckedTest
 from harness.gavel_process import EXECUTABLE, ROOT
 from harness.http_client import HOST
+from harness.mail_server import MailServer, text_of
 from harness.program import main
 from harness.sse import StreamReader
 from harness.waiting import limit_s, wait_for
@@ -248,6 +251,19 @@ class WithLapsedOrders:
         self.assertEqual(answer.code, "too_many_lapses")
 
 
+class WithAlarm:
+    def test_the_next_alarm_also_lists_the_problem_that_the_release_has_mailed(self) -> None:
+        with self.open(10) as gavel, contextlib.closing(MailServer()) as mail:
+            def alarms() -> list[str]:
+                report_problem(gavel, {"code": "node_disk_full", "subject": "another node"})
+                return [text_of(one) for one in mail.mails_to(ON_CALL)]
+
+            gavel.start(MAIL_URL=mail.url)
+            text = wait_for(alarms, 30, "the operator is told")[0]
+            gavel.stop()  # before the mail server ends
+        self.assertIn(MAILED_PROBLEM["subject"], text)
+
+
 class WithBackups:
     def test_a_backup_after_the_upgrade_restores_old_and_new_bids(self):
         """If the release has begun the folder of the backup, the new one continues it."""
@@ -300,8 +316,10 @@ def add_classes():
                 bases.append(WithBackups)
             if release.name == "0.5" and name in ("machine", "pruned"):
                 bases.append(WithTickets)
-            if release.name == "0.6" and name in ("machine", "pruned"):
+            if release.name in ("0.6", "0.7") and name in ("machine", "pruned"):
                 bases.append(WithLapsedOrders)
+            if release.name == "0.7" and name in ("machine", "pruned"):
+                bases.append(WithAlarm)
             if (release.name, name) == ("0.2", "backup"):
                 bases.append(WithNamesInBackup)
             title = f"Folder_{release.name.replace('.', '_')}_{name}"

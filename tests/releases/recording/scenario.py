@@ -16,16 +16,17 @@ from harness.webhook_receiver import Receiver
 
 from .exchange import Request, request
 from .installation import ADMIN
-from .steps import DAY_S
+from .steps import DAY_S, UNDO
 from .steps.access_steps import AccessSteps
 from .steps.checkout_steps import CheckoutSteps
 from .steps.event_steps import EventSteps
 from .steps.guest_steps import GuestSteps
-from .steps.purchase_steps import PurchaseSteps
+from .steps.health_steps import HealthSteps
 from .steps.receipt_steps import ReceiptSteps
 from .steps.refund_steps import RefundSteps
 from .steps.saved_card_steps import SavedCardSteps
 from .steps.setup_steps import SetupSteps
+from .steps.ticket_steps import TicketSteps
 
 MONTH = {"duration_seconds": 30 * DAY_S}
 PROXY = {"proxy": True, "increments": 5}
@@ -45,8 +46,8 @@ PURCHASES = "/api/sales/{sale_id}/purchases"
 PROBLEM = {"Accept": "application/problem+json"}
 
 
-class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, PurchaseSteps, ReceiptSteps,
-               RefundSteps, SavedCardSteps, SetupSteps):
+class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, HealthSteps, ReceiptSteps,
+               RefundSteps, SavedCardSteps, SetupSteps, TicketSteps):
     # ---- The first day ----
 
     def first_day(self) -> None:
@@ -72,6 +73,8 @@ class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, PurchaseSteps
             self._old_gift()
         if self.has(PURCHASES):
             self._old_seats()
+        if self.has(UNDO):
+            self._old_act()
         if self.has("/api/setup", "patch"):
             self._save_settings()
         self.repeats.clear()
@@ -115,6 +118,8 @@ class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, PurchaseSteps
         if self.has(LIVE):
             self._gala()
         hall = self._since_0_5(mail) if self.has(PURCHASES) else None
+        if self.has(UNDO):
+            self._since_0_6(mail)
         self._since_0_4(mail, stop_stripe)
         if self.has("/api/sessions", "get"):
             self._devices(working.url + "/push")
@@ -124,6 +129,9 @@ class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, PurchaseSteps
             self._waiting_invitation()
         if hall:
             self._waiting_announcement(hall)
+        if hall and self.has(UNDO):
+            self._waiting_ticket_mails(hall)
+            self._newer_copy()
         if self.has("/api/auctions/extend"):
             self._with_key("/api/auctions/extend", {"seconds": 600}, ADMIN)
         self._fill_a_snapshot()
@@ -162,6 +170,20 @@ class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, PurchaseSteps
         self._purchases()
         return self._mails_about_tickets(mail)
 
+    def _since_0_6(self, mail: MailServer) -> None:
+        """Needs Stripe."""
+        self._acts()
+        self._changed_addresses()
+        self._rearranged_lots()
+        self._charged_part()
+        self._prices_with_tax()
+        self._ends_of_ticket_sales()
+        self._coming_guests()
+        self._changed_seats()
+        self._alarm(mail)
+        # These are the messages for notifiers. Without `last_kind`, the newer kinds are left out.
+        self.reads.append(request("GET", "/messages?last_kind=255", service="auction_service"))
+
     def _busy_lot(self, bids: int) -> None:
         """Thousands of bids fill the compressed blocks of the log, the events and the history."""
         self._create("busy")
@@ -186,8 +208,10 @@ class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, PurchaseSteps
 
         self._do("DELETE", add(working.url + "/deleted", KINDS), None, ADMIN)
         kinds = KINDS + (CHARGE_KINDS if self.has(CHARGES) else [])
-        disputes = DISPUTE_KINDS if self.has(PURCHASES) else []
-        paths = [add(working.url, kinds + disputes), add(failing.url, ["won", *disputes])]
+        of_both = DISPUTE_KINDS if self.has(PURCHASES) else []
+        if self.has(UNDO):
+            of_both = [*of_both, "payment_undone"]
+        paths = [add(working.url, kinds + of_both), add(failing.url, ["won", *of_both])]
         if self.has("/api/webhooks/{webhook_id}/secret"):
             paths.append(add(working.url + "/off", ["unsold"]))
             self._do("POST", paths[-1] + "/secret", {"overlap_seconds": DAY_S}, ADMIN)

@@ -10,6 +10,7 @@ from ..exchange import Request, request, send
 from ..installation import ADMIN, Installation
 
 DAY_S = 86_400
+UNDO = "/api/sales/{sale_id}/payments/{payment_id}/undo"  # a route of 0.7
 
 
 class Steps:

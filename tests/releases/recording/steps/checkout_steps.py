@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ..exchange import request
 from ..installation import ADMIN
-from . import DAY_S
+from . import DAY_S, UNDO
 from .sale_steps import SaleSteps
 
 
@@ -35,6 +35,8 @@ class CheckoutSteps(SaleSteps):
         for path in (sale + "/invoices/bob/payments", sale + "/statements/sam/payouts"):
             for body in (entry, entry, undo):
                 self._with_key(path, body, ADMIN)
+            if self.has(UNDO):
+                self.unlisted_notices += 1
             self.writes += [request("POST", path, undo, ADMIN)] * 2  # only one entry is left
 
     def _merged_bidder(self, sale: str) -> None:
@@ -98,6 +100,28 @@ class CheckoutSteps(SaleSteps):
         self.reads.append(request("GET", sale + "/open_work", None, ADMIN))
         self.writes += [request("PUT", unpriced + "/delivery/postage", postage, ADMIN),
                         request("POST", packed + "/delivery/parcels", {}, ADMIN)]
+
+    def _changed_addresses(self) -> None:
+        """Three buyers move: after the postage is set, after a line for shipping is added, and
+        after the parcel is sent. Their records keep the former address."""
+        sale = self._sale("Changed addresses", delivery=True)
+        self._with_key(sale + "/open", None, ADMIN)
+        invoices = priced, shipped, sent = [
+            self._choose_delivery(sale, f"moved after {step}", "deliver")
+            for step in ("postage", "shipping", "parcel")]
+        self._with_key(sale + "/close", None, ADMIN)
+        self._with_key(shipped + "/lines", {"kind": "shipping", "amount": 5}, ADMIN)
+        for invoice in (priced, sent):
+            self._do("PUT", invoice + "/delivery/postage", {"amount": 5}, ADMIN)
+        for invoice in invoices:
+            self._pay_balance(invoice)
+        self._with_key(sent + "/delivery/parcels", {}, ADMIN)
+        moves = [{"account": int(invoice.rpartition("/")[2]), "address": "7 Far Lane\nTruro"}
+                 for invoice in invoices]
+        refused = self._do("PATCH", "/api/accounts", {"accounts": moves}, ADMIN).json["refused"]
+        assert not refused, refused
+        self.reads.append(request("GET", sale + "/open_work", None, ADMIN))
+        self.writes.append(request("POST", priced + "/delivery/parcels", {}, ADMIN))
 
     def _choose_delivery(self, sale: str, lot: str, method: str) -> str:
         """A new guest wins the lot. Returns the path of her invoice."""

@@ -87,6 +87,23 @@ class SaleSteps(Steps):
         self._with_key(paused + "/pause", None, ADMIN)
         self._do("DELETE", rehearsal, None, ADMIN)
 
+    def _rearranged_lots(self) -> None:
+        """Before the sale opens, two lots change their kind, and one leaves the catalogue."""
+        sale = self._sale("Rearranged", closes_at=round(self.gavel.now()) + 20 * DAY_S, defaults={
+            "proxy": True, "increments": 5,
+            "soft_close": {"window_seconds": 60, "extension_seconds": 60}})
+        self._lots_of(sale, "made live", reserve=30)
+        self._lots_of(sale, "made timed", live=True, increments=10)
+        self._lots_of(sale, "removed", lot_number="7")
+        for lot, is_live in (("made live", True), ("made timed", False)):
+            self._do("PATCH", self._path(lot), {"live": is_live}, ADMIN)
+        self._do("DELETE", f"{sale}/lots/{self.lots['removed']}", None, ADMIN)
+        self.reads.append(request("GET", sale + "?lot_ids=1", None, ADMIN))
+        self.writes += [request("PATCH", self._path("made timed"), {"lot_number": "7"}, ADMIN),
+                        request("POST", sale + "/open", None, ADMIN)]
+        for lot in ("made live", "removed"):
+            self._later(lot, "bid", {"bidder": "ann", "max_amount": 50})
+
     def _corrections(self) -> None:
         sale = self._sale("Slips", closes_at=round(self.gavel.now()) + 20 * DAY_S)
         lots = ("voided bid", "amended", "awarded", "voided result", "second chance")

@@ -150,6 +150,18 @@ class SavedCardSteps(SaleSteps):
                  "the refund is recorded")
         return charged
 
+    def _charged_part(self) -> None:
+        """The winner has agreed to less than her bill, and that part is charged."""
+        sale = self._sale("Charged part", card_limit=500)
+        self._with_key(sale + "/open", None, ADMIN)
+        winner = self._winner(sale, "charged in part", up_to=60)
+        self._do("POST", sale + "/charges",
+                 {"charges": [{"account": winner.number, "amount": 60, "balance": PRICE}]}, ADMIN)
+        wait_for(lambda: self._progress(sale)["succeeded"] == 1, 30, "the part is charged")
+        self.unlisted_notices += 1
+        self.reads += [request("GET", sale + path, None, ADMIN)
+                       for path in ("/charges", "/charges/preview", "/card_payments")]
+
     def _unanswered_charges(self, sale: str, given_up: Holder, pending: Holder) -> None:
         self._charge(sale, given_up, pending)
         self._with_key(sale + "/charges/give_up", {"account": given_up.number, "force": True},
