@@ -14,6 +14,9 @@
 namespace gavel::bidding {
 namespace {
 
+// With accounts, no bid waits for the prices, so they are read in few pages with many events.
+constexpr std::int64_t unscreened_pause_ms = 50;
+
 // Compares valid amounts as money, so that 60.1 + 0.2 does not exceed 60.3. Negative numbers and
 // others that are no amounts are compared as numbers, as the original platform does.
 bool exceeds(double amount, double current_bid) {
@@ -122,7 +125,8 @@ BiddingService::BiddingService(Scheduler& scheduler, ServiceClient& auctions, Ac
     : JSONRequestHandler("bidding_service"),
       auctions_(auctions),
       access_(access),
-      follower_(service(), scheduler, auctions, board_) {
+      follower_(service(), scheduler, auctions, board_,
+                access == AccessMode::accounts ? unscreened_pause_ms : 0) {
     route("POST", "/validate", internal(AnsweredBy::receiver), &BiddingService::validate_bid);
     route("POST", "/auctions/<auction_id>/bid", internal(AnsweredBy::receiver),
           &BiddingService::place_bid);

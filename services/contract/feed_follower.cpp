@@ -26,8 +26,12 @@ void warn_of_lost_feed(const std::string& service, const std::string& why) {
 }  // namespace
 
 FeedFollower::FeedFollower(std::string service, Scheduler& scheduler, ServiceClient& auctions,
-                           FeedView& view)
-    : service_(std::move(service)), scheduler_(scheduler), auctions_(auctions), view_(view) {}
+                           FeedView& view, std::int64_t pause_ms)
+    : service_(std::move(service)),
+      scheduler_(scheduler),
+      auctions_(auctions),
+      view_(view),
+      pause_ms_(pause_ms) {}
 
 void FeedFollower::ask() {
     const auto book_query = view_.book_query();
@@ -164,10 +168,12 @@ void FeedFollower::on_page(FeedPage page) {
         ask_later();
         return;
     }
-    auto ask_next = lifetime_.guard([this](bool reached) {
+    const bool pauses = pause_ms_ > 0 && !page.events.empty() && page.index >= page.head;
+    auto ask_next = lifetime_.guard([this, pauses](bool reached) {
         if (!reached) return ask_later();
         backoff_ms_ = 0;
-        ask_soon();
+        if (!pauses) return ask_soon();
+        retry_ = scheduler_.call_after_ms(pause_ms_, [this] { ask(); });
     });
     if (!back && page.index <= view_.index() && page.events.empty()) return ask_next(true);
     view_.apply(std::move(page), ask_next);

@@ -53,9 +53,10 @@ class FeedView {
 // Loop thread only. Borrows all arguments.
 class FeedFollower {
   public:
-    // `service` names the follower in log lines.
-    FeedFollower(std::string service, Scheduler& scheduler, ServiceClient& auctions,
-                 FeedView& view);
+    // `service` names the follower in log lines. For a view that may lag, `pause_ms` is the time
+    // between its newest events and the next request, so that one page has many events.
+    FeedFollower(std::string service, Scheduler& scheduler, ServiceClient& auctions, FeedView& view,
+                 std::int64_t pause_ms = 0);
     ~FeedFollower() { scheduler_.cancel(retry_); }
 
     void start() {
@@ -83,6 +84,7 @@ class FeedFollower {
     Scheduler& scheduler_;
     ServiceClient& auctions_;
     FeedView& view_;
+    const std::int64_t pause_ms_;
     // While the view gets the book: the page before, without its auctions.
     BookPage book_;
     // While a page with a long entry is parsed, over several turns of the loop.

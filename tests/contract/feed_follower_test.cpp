@@ -115,6 +115,20 @@ std::string book_page(const std::string& log_id, std::uint64_t index, std::uint6
            R"(,"created_count":9,"auctions":[],"next":)" + std::to_string(next) + '}';
 }
 
+TEST_CASE_FIXTURE(Fixture, "feed follower: a view that may lag pauses after the newest events") {
+    FakeServiceClient feed;
+    FeedFollower lagging("lagging", scheduler, feed, view, 50);
+    lagging.start();
+    feed.answer(200, page("a", 1));
+    scheduler.run_ready();
+    REQUIRE(feed.requests().size() == 2);
+    feed.answer(200, page_with_event("a", 2));
+    scheduler.advance_ms(49);
+    CHECK(feed.requests().size() == 2);
+    scheduler.advance_ms(1);
+    CHECK(feed.requests().size() == 3);
+}
+
 TEST_CASE_FIXTURE(Fixture, "feed follower: a long entry is parsed in steps, and applied whole") {
     constexpr std::size_t count = 2 * limits::parsed_events_at_once + 1;
     std::string text = R"({"log_id":"a","events":[)";

@@ -23,7 +23,7 @@ constexpr std::int64_t deferred_ms = 5;
 // Least time between two such sends of a dedicated node, unless a commit is late or a follower
 // lacks more than so many entries.
 constexpr std::int64_t dedicated_deferred_us = 80'000;
-constexpr Index max_deferred_entries = 32;
+constexpr Index max_deferred_entries = 512;
 // How long after a batch a follower expects that the leader defers the next one.
 constexpr std::int64_t lag_after_batch_us = 2 * dedicated_deferred_us;
 constexpr std::int64_t catch_up_timeout_ms = 100;
