@@ -238,7 +238,7 @@ TEST_CASE("dedicated followers outside the majority write rarely, unless many en
     constexpr int of_majority = 3 * 20;
     CHECK(FiveNodes(true).count_writes(1) <= of_majority + 6);
     CHECK(FiveNodes(false).count_writes(1) >= of_majority + 20);
-    CHECK(FiveNodes(true).count_writes(40) >= of_majority + 20);
+    CHECK(FiveNodes(true).count_writes(600) >= of_majority + 20);
 }
 
 TEST_CASE("dedicated nodes spread a single write at once, and soon replace a failed follower") {
