@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <mutex>
 #include <string>
 
 #include "common/base/json.h"
@@ -13,9 +14,11 @@
 
 namespace gavel {
 
+// All copies of a request with a long body share one from the start, and the first reader fills it.
 struct ParsedBody {
-    nlohmann::json value;
-    std::string text;  // "" unless it has at least long_body_bytes
+    mutable std::mutex mutex;
+    mutable std::optional<nlohmann::json> value;
+    mutable std::string text;  // of the value; "" if it is shorter than long_body_bytes
 };
 
 namespace {
@@ -114,7 +117,9 @@ JSONRequest::JSONRequest(std::string method, std::string target, std::string bod
     : method_(std::move(method)),
       target_(std::move(target)),
       body_(std::move(body)),
-      headers_(std::move(headers)) {}
+      headers_(std::move(headers)) {
+    if (body_.size() >= long_body_bytes) parsed_ = std::make_shared<const ParsedBody>();
+}
 
 std::string_view JSONRequest::path() const {
     return std::string_view(target_).substr(0, target_.find('?'));
@@ -179,14 +184,16 @@ std::optional<std::uint64_t> JSONRequest::query_number(std::string_view name,
 }
 
 const nlohmann::json& JSONRequest::value() const {
-    if (!parsed_) {
+    if (!parsed_) parsed_ = std::make_shared<const ParsedBody>();
+    const std::lock_guard lock(parsed_->mutex);
+    if (!parsed_->value) {
         const Extent most =
             is_from_service_ ? Extent() : Extent{limits::max_json_values, limits::max_json_members};
-        parsed_ = std::make_shared<const ParsedBody>(
-            ParsedBody{parse_body(body_, most), body_.size() < long_body_bytes ? "" : body_});
+        parsed_->value.emplace(parse_body(body_, most));
+        if (body_.size() >= long_body_bytes) parsed_->text = body_;
     }
     // A refused body is kept too, or each handler that the request passes would parse it again.
-    return parsed_->value;
+    return *parsed_->value;
 }
 
 const nlohmann::json& JSONRequest::object() const {
@@ -197,11 +204,13 @@ const nlohmann::json& JSONRequest::object() const {
 }
 
 std::shared_ptr<const ParsedBody> JSONRequest::long_body() const {
-    return parsed_ && !parsed_->text.empty() ? parsed_ : nullptr;
+    return body_.size() >= long_body_bytes ? parsed_ : nullptr;
 }
 
-void JSONRequest::reuse(std::shared_ptr<const ParsedBody> parsed) {
-    if (parsed && parsed->text == body_) parsed_ = std::move(parsed);
+void JSONRequest::reuse(const std::shared_ptr<const ParsedBody>& parsed) {
+    if (parsed == nullptr || body_.size() < long_body_bytes) return;
+    const std::lock_guard lock(parsed->mutex);
+    if (parsed->text == body_) parsed_ = parsed;
 }
 
 void limit_json_values(const JSONRequest& request) {

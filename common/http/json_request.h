@@ -79,10 +79,10 @@ class JSONRequest {
     // The same for a route that accepts any body: the value is discarded if the body is not JSON.
     const nlohmann::json& value() const;
     // Services in one process share the parsed form of a long body, since each would delay the
-    // bids for as long. Null if the body is short, or not parsed yet.
+    // bids for as long. Null if the body is short.
     std::shared_ptr<const ParsedBody> long_body() const;
-    // Does nothing unless `parsed` comes from the same text as this request's body.
-    void reuse(std::shared_ptr<const ParsedBody> parsed);
+    // Does nothing unless `parsed` has been read from the same text as this request's body.
+    void reuse(const std::shared_ptr<const ParsedBody>& parsed);
 
     // Null unless a handler of this service has set it.
     const RequestContext* context() const { return context_.get(); }

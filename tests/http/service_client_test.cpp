@@ -92,7 +92,8 @@ TEST_CASE("a service in the same process parses a long body again only if it has
     InProcessServiceClient client(scheduler, service);
     const std::string text(100'000, 'x');
     const JSONRequest request("POST", "/", R"({"a":")" + text + R"("})");
-    const nlohmann::json& parsed = request.object();
+    const JSONRequest copy = request;  // NOLINT(performance-unnecessary-copy-initialization)
+    const nlohmann::json& parsed = copy.object();
 
     client.send(forwarded(request, "/keep", request.body()), [](const ServiceResult&) {});
     CHECK(&service.kept.object() == &parsed);

@@ -132,7 +132,7 @@ void InProcessServiceClient::send(ServiceRequest request, Callback callback) {
     incoming.set_caller(request.caller);
     incoming.set_from_service(true);
     incoming.set_takes_value(request.takes_value);
-    incoming.reuse(std::move(request.long_body));
+    incoming.reuse(request.long_body);
     handle_and_log(clock_, handler_, is_traced, std::move(incoming), std::move(respond));
 }
 

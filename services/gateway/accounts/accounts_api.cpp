@@ -210,7 +210,12 @@ Task<Response> AccountsAPI::change_account(JSONRequest request, CallerCheck chec
         object.contains("language")) {
         co_return co_await change_own_sign_in(request, std::move(check));
     }
-    const json rights = members(object, {"role", "state", "limit", "paddle"});
+    json rights = members(object, {"role", "state", "limit", "paddle"});
+    // The auction service refuses a list or an object here, and need not parse its content for
+    // that.
+    for (json& value : rights) {
+        if (value.is_structured()) value.clear();
+    }
     const std::string name = object.contains("name") ? read_account_name(object) : "";
     if (rights.empty() && name.empty()) throw bad_request("name, role, state or limit is required");
     if (text_member(rights, "state") == to_string(AccountState::deleted)) {
