@@ -1,6 +1,7 @@
 // The modules of static/state that have no JSDoc, as far as checked files use them.
 
 declare module '*/account_names.js' {
+  const NAME_PENDING: string;
   function displayName(bidder: string, saleId?: string | null,
     isPaddleFirst?: boolean): string;
   function setAccountName(number: number, name: string | null | undefined): void;

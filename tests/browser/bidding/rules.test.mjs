@@ -73,6 +73,8 @@ scenario('minus and plus step a maximum, and the question about a high one calls
     await press('Raise your maximum');
     await press('One step higher');
     await expectValue(field, '60.00');
+    for (let presses = 0; presses < 3; presses += 1) await press('One step lower');
+    await expectValue(field, '55.00'); // not below her maximum
     await field.fill('9000');
     await press('Bid up to $9,000');
     await expectText(dialog.getByRole('heading'), 'Set a maximum of $9,000?');

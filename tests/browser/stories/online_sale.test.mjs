@@ -260,6 +260,14 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
       await olga.confirm('Save');
       await olga.shows('.parcel-note', `Postage: €${amount}`);
     }
+    const lines = `invoices/${guests.Ann.number}/lines`;
+    const idOf = async (kind) => (await bill('Ann')).lines.find((line) => line.kind === kind).id;
+    await room.api('POST', lines, { kind: 'discount', amount: 2, line: await idOf('shipping') });
+    await openParcel('Ann');
+    await olga.press('Postage: €6.50');
+    await olga.shows('dialog', 'replaces both the postage and its discount');
+    await olga.confirm('Cancel');
+    await room.api('DELETE', `${lines}/${await idOf('discount')}`);
     await showList();
     await olga.chooseMore('Issue all invoices');
     await olga.confirm('Issue');
@@ -270,6 +278,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await olga.press('Collect');
     await olga.confirm('Save');
     await olga.shows('.parcel-note', 'The buyer collects');
+    await expectCount(olga.page.getByText('Somebody else has just'), 0);
     await guests.Ann.page.getByRole('button', { name: 'Pay €162.50 by card' }).waitFor();
 
     await olga.go(staffPage('checkout'));

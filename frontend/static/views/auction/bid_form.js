@@ -118,9 +118,10 @@ export class BidForm {
   /** @param {1 | -1} sign */
   #stepButton(sign) {
     const node = button(sign > 0 ? '+' : '−', () => {
-      const { amount = this.#guestText === '' ? this.#ownOffer : null } = this.#readAmount();
-      const { currency } = this.#auction;
-      this.#amount.value = formatForField(steppedBid(this.#auction, amount, sign), currency);
+      const own = this.#guestText === '' ? this.#ownOffer : null;
+      const { amount = own } = this.#readAmount();
+      const stepped = Math.max(steppedBid(this.#auction, amount, sign), own ?? 0);
+      this.#amount.value = formatForField(stepped, this.#auction.currency);
       this.#amount.dispatchEvent(new Event('input', { bubbles: true }));
     });
     node.setAttribute('aria-label', sign > 0 ? texts.bid.stepUp : texts.bid.stepDown);

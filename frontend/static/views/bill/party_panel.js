@@ -155,12 +155,6 @@ export class PartyPanel {
     this.more.replaceChildren();
   }
 
-  /** Call it after a change that has not gone through act(). */
-  refresh() {
-    this.listener.changed();
-    this.readAgain(true);
-  }
-
   /** @param {Party[]} parties the newest sums and deliveries */
   async compareWith(parties) {
     const before = this.shown;

@@ -117,6 +117,11 @@ export class BuyersPage extends PartyPage {
     return super.open(address);
   }
 
+  draw() {
+    super.draw();
+    this.#offers.drawNames();
+  }
+
   /** @param {Api.Invoice[]} invoices */
   #describe(invoices) {
     this.#invoices = invoices;

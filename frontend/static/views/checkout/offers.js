@@ -13,7 +13,7 @@ import { dueWords } from '../../parts/fee_words.js';
 import { fold } from '../../parts/fold.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { dataText, Table } from '../../parts/table.js';
-import { displayName } from '../../state/account_names.js';
+import { displayName, NAME_PENDING } from '../../state/account_names.js';
 import { isPaid } from '../../state/settlement.js';
 import { texts } from '../../texts/staff_texts.js';
 import { confirmPrice } from '../corrections/reserve_question.js';
@@ -48,6 +48,11 @@ export class OfferList {
     this.root.open = isUnfolded;
     this.#loader.follow(isUnfolded ? saleId : null);
     this.#draw();
+  }
+
+  /** Call it when names may have arrived. */
+  drawNames() {
+    if (this.#table.root.textContent?.includes(NAME_PENDING)) this.#draw();
   }
 
   #draw() {

@@ -35,7 +35,7 @@ export function parcelNote(panel, invoice, ofSale) {
   const postageButton = (/** @type {string} */ label) => (
     panel.dialogButton(label, 'postage', (read) => askForPostage(read, ofSale)));
   const buttons = delivery.lots.length === 0 ? []
-    : choiceButtons(invoice, false, () => panel.refresh(), 'link-button');
+    : choiceButtons(invoice, false, (ask) => panel.act(ask), 'link-button');
   if (state === 'needs_postage') buttons.unshift(postageButton(postageWords(delivery)));
   if (state === 'to_send') {
     buttons.unshift(panel.dialogButton(texts.parcels.send, 'send', askToSend),
@@ -87,11 +87,14 @@ function askForPostage({ paper: invoice, path, tag }, ofSale) {
   const rate = new PercentField(texts.checkout.lineRate, 'tax_percent');
   rate.show(proposed ?? 0);
   const isCheck = postage !== null && delivery?.state === 'needs_postage';
+  const line = invoice.lines.find((one) => one.kind === 'shipping' && one.amount === postage);
+  const isReduced = line && invoice.lines.some(({ reduces }) => reduces?.line === line.id);
   return askAndSend({
     title: isCheck ? texts.parcels.checkPostage : texts.parcels.setPostage,
     action: texts.account.save,
     content: [...parcelOf(invoice),
       ...isCheck ? [texts.parcels.whyCheck({ amount: moneyOf(postage, currency) })] : [],
+      ...isReduced ? [texts.parcels.replacesDiscount] : [],
       amount.root, ...proposed === null ? [] : [rate.root]],
     read: () => {
       const [given, percent] = [amount.read({ currency, zero: true }), rate.read()];

@@ -33,7 +33,7 @@ export function ownDelivery(invoice, onChange) {
   const words = state === 'unchosen' ? texts.delivery.question
     : state === 'collect' ? texts.delivery.collects
       : [texts.delivery.goesTo, name, address].filter(Boolean).join('\n');
-  const buttons = choiceButtons(invoice, true, onChange,
+  const buttons = choiceButtons(invoice, true, (ask) => ask().then(onChange),
     state === 'unchosen' ? 'button button-primary' : 'link-button');
   const waits = invoice.balance > 0 ? texts.delivery.waits : texts.delivery.mayChange;
   return [
@@ -68,15 +68,15 @@ export function sentWords({ sent_at: time, tracking, sent_to: address }) {
  * The postage depends on the address, so from then on only the desk has that one.
  * @param {Api.Invoice} invoice with a delivery
  * @param {boolean} isOwn
- * @param {() => void} onChange
+ * @param {(ask: () => Promise<unknown>) => unknown} run opens the dialog, and shows its result
  * @param {string} className
  */
-export function choiceButtons(invoice, isOwn, onChange, className) {
+export function choiceButtons(invoice, isOwn, run, className) {
   const { method, state, address } = invoice.delivery ?? {};
   const mayMove = invoice.account !== null && (!isOwn || state !== 'to_send' || !address);
   /** @type {(words: string, name: string, ask: () => Promise<unknown>) => HTMLElement} */
   const choice = (words, name, ask) => Object.assign(
-    button(words, () => ask().then(onChange), className),
+    button(words, () => run(ask), className),
     { name: `${name}-${invoice.sale_id}-${invoice.bidder}` });
   const words = method === 'deliver' ? texts.delivery.changeAddress : texts.delivery.deliver;
   return [
