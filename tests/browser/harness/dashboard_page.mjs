@@ -221,7 +221,8 @@ export class DashboardPage {
   // Presses a button in the menu of a sale's overview.
   async chooseMore(name) {
     const menu = this.page.locator('.menu:not(.line-menu):visible');
-    await menu.locator('summary').click();
+    // A click keeps the element that it has found, which may belong to a page that is leaving.
+    await eventually(() => menu.locator('summary').click({ timeout: WITHIN_MS / 5 }));
     await menu.getByRole('button', { name, exact: true }).click();
   }
 
