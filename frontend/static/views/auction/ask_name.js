@@ -1,6 +1,6 @@
 // Asks for the user's name in `open` mode. The browser stores it, so the page asks once.
 
-import { confirmationForm, opened } from '../../parts/confirmation.js';
+import { confirmationForm, dialogOf, opened } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/texts.js';
@@ -21,17 +21,14 @@ export async function askName(identity, reason = '', action = '') {
     className: 'note', hidden: identity.name !== '' && reason === '',
     textContent: reason || texts.account.namesAreFree,
   });
-  const { form, heading, cancel } = confirmationForm(
+  const { form } = confirmationForm(
     { title: texts.account.whoBids, body: name.root, action: action || texts.account.keep });
   name.root.after(warning);
   name.control.addEventListener('focus', () => name.control.select(), { once: true });
-  const dialog = element('dialog', { className: 'dialog' }, form);
-  dialog.setAttribute('aria-labelledby', heading.id);
-  cancel.addEventListener('click', () => dialog.close(''));
   form.addEventListener('submit', (event) => {
     if (name.showProblem(identity.choose(name.value))) return;
     event.preventDefault();
     name.control.focus();
   });
-  return await opened(dialog) === 'yes';
+  return await opened(dialogOf(form)) === 'yes';
 }
