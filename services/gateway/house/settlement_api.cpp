@@ -58,7 +58,7 @@ std::string page_query(const JSONRequest& request) {
 
 // Earlier releases did not read the body of a request for reminders, so it may be anything.
 std::optional<std::set<AccountNumber>> read_chosen_accounts(const JSONRequest& request) {
-    const json& body = request.value();
+    const json body = try_parse_json(request.body());
     const auto field = body.is_object() ? Fields(body).find("accounts") : std::nullopt;
     if (!field) return std::nullopt;
     const json& list = field->list(1, limits::max_names,
