@@ -1,4 +1,5 @@
-// Keeps what was typed into a form when the user leaves it and comes back.
+// Keeps what was typed into a form when the user leaves it and comes back. A reload would lose
+// it, so the browser asks first.
 
 import { button } from '../../parts/button.js';
 import { element } from '../../parts/element.js';
@@ -15,6 +16,9 @@ export class UnsavedChanges {
   constructor(form, refill) {
     form.addEventListener('input', ({ isTrusted }) => {
       this.#isEdited ||= isTrusted;
+    });
+    addEventListener('beforeunload', (event) => {
+      if (this.#isEdited) event.preventDefault();
     });
     this.root = element('p', { className: 'note', hidden: true }, texts.staff.unsaved, ' ',
       button(texts.staff.discardChanges, () => {
