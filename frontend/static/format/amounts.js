@@ -94,7 +94,7 @@ function numberIn(text, currency) {
   const [, before, found, after] = parts;
   // The point of "kr.500" belongs to the currency.
   const number = /[\p{L}/]$/u.test(before) ? found.replace(/^\./, '') : found;
-  if (/[-−]/.test(before)) return { problem: texts.format.aboveZero };
+  if (/[-−]/.test(before)) return { problem: texts.format.notNegative };
   const end = /[.,]$/.test(number) ? after.replace(/^[-–—]+/, '') : after; // "5,–" is 5
   for (const name of [nameOnly(before), nameOnly(end)]) {
     if (name === '' || own.names.includes(name)) continue;

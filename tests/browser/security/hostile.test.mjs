@@ -131,7 +131,7 @@ test('amounts are parsed or rejected with a message', async () => {
   }
   for (const [typed, message] of [
     ['', 'Write an amount.'],
-    ['-30', 'The amount must be above zero.'],
+    ['-30', 'The amount cannot be negative.'],
     ['0', 'The amount must be above zero.'],
     ['12 50', 'Write the amount in digits, like 1250.50.'],
     ['25.12345', 'An amount has four decimals at most.'],
