@@ -208,7 +208,7 @@ ServiceClient& Process::auctions_client() {
 
 // Other writes do not share the batches to a cluster, since some wait for seconds, as for Stripe.
 ServiceClient& Process::bids_client() {
-    if (auction_node_ || !auctions_are_a_cluster()) return auctions_client();
+    if (!auctions_are_a_cluster()) return auctions_client();
     return cluster_client("auction service", settings_.auction_urls, ClusterView::Kind::with_leader,
                           Batches::yes);
 }

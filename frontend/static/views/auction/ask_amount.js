@@ -4,7 +4,7 @@ import { formatMoneyBriefly } from '../../format/locale.js';
 import { FAR_ABOVE } from '../../limits.js';
 import { choiceButtons } from '../../parts/amount_field.js';
 import { button } from '../../parts/button.js';
-import { confirm, opened } from '../../parts/confirmation.js';
+import { confirm, dialogOf, opened } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
 import { guarded } from '../../parts/press_guard.js';
 import { nextBid } from '../../state/next_bids.js';
@@ -13,13 +13,11 @@ import { texts } from '../../texts/texts.js';
 // For a text with two meanings. question and choices: the problem and the choices of readAmount().
 // Resolves with an amount, or with null if the user cancels.
 export async function askAmount({ problem: question, choices }, currency) {
-  const title = element('h2', { id: 'amount-title', textContent: question });
   const cancel = button(texts.shell.cancel, () => dialog.close(''));
   const buttons = choiceButtons(choices, currency, (amount) => dialog.close(String(amount)));
   for (const node of buttons) if (node instanceof HTMLElement) guarded(node);
-  const dialog = element('dialog', { className: 'dialog' }, element('form', {}, title,
+  const dialog = dialogOf(element('form', {}, element('h2', { textContent: question }),
     element('div', { className: 'dialog-actions' }, cancel, ...buttons)));
-  dialog.setAttribute('aria-labelledby', title.id);
   const answer = await opened(dialog);
   return answer === '' ? null : Number(answer);
 }
