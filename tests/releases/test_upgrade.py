@@ -317,7 +317,8 @@ class From05(Upgrade, RaftTest):
 
 class From06(Upgrade, RaftTest):
     release = "0.6"
-    new_fields = {}  # neither an auction nor a sale has one
+    resource = "sale"
+    new_fields = {"ends_at": 1_940_695_200}
 
     def test_bills_go_on_beside_the_release_and_acts_wait_for_the_upgrade(self):
         cluster, leader, old, post = self.cluster_with_an_old_follower()
