@@ -75,9 +75,9 @@ for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
 const billOf = (room, { number }) => `#/operators/checkout?sale=${room.sale.id}&party=%23${number}`;
 
 /** Opens the sale, and sells a lot to the guest. Resolves with the lot's id. */
-async function sellLot(room, guest, price) {
+async function sellLot(room, guest, price, fields = {}) {
   const { id } = await room.operator.createAuction(
-    { sale_id: room.sale.id, name: 'Quilt', starting_bid: 10 });
+    { sale_id: room.sale.id, name: 'Quilt', starting_bid: 10, ...fields });
   await room.api('POST', 'open', {});
   await guest.placeBid(id, price);
   await room.operator.request('POST', `/api/auctions/${id}/close`, {});
@@ -262,6 +262,25 @@ testOnce('the form offers a consignor neither a value nor the hammer', { timeout
   await expectCount(sam.part('[name="value"], [name="live"]'), 0);
   await sam.type('\n');
   await sam.follow(room.texts.selling.openLot);
+  assert.deepEqual(room.problems, []);
+});
+
+testOnce('a consignor’s statement warns of a lot that was refunded', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const [ann, sam] = [await room.seat('Ann Lee', '71'), await room.seat('Sam Roe', '72')];
+  const lot = await sellLot(room, ann, 500, { seller: `#${sam.number}` });
+  const payments = `invoices/${ann.number}/payments`;
+  await room.api('POST', payments, { amount: 500, method: 'cash' });
+  const statement = billOf(room, sam).replace('checkout', 'consignors');
+  const otto = await room.visit('Otto', 'operator', statement);
+  const warning = room.texts.checkout.refundedLots({ lots: '1. Quilt' });
+  await otto.shows('.party-panel', 'Quilt');
+  await expectCount(otto.page.getByText(warning), 0);
+  await room.api('POST', payments,
+    { amount: -200, method: 'cash', reduce_price: true, auction_id: lot });
+  await otto.go('#/operators/report');
+  await otto.go(statement);
+  await otto.shows('.party-panel', warning);
   assert.deepEqual(room.problems, []);
 });
 
