@@ -452,4 +452,26 @@ void check_log(World& world) {
     check_people(world, log.wins());
 }
 
+void check_abandoned_transaction(World& world) {
+    constexpr std::int64_t vote_time_ms = 2'000;
+    const json transaction{{"id", "abandoned"},
+                           {"kind", "create"},
+                           {"request", {{"name", "Abandoned"}, {"starting_bid", 1}}},
+                           {"vote_time_ms", vote_time_ms},
+                           {"participants", {"auction_service"}}};
+    const std::string body = json_text(json{{"transaction", transaction}});
+    for (const std::string& node : world.auction_nodes()) {
+        const auto vote = world.call(node, {"POST", "/two_phase/vote_request", body});
+        if (!vote || vote->status != 200) continue;
+        world.queue().run_until(world.queue().now_us() + 2 * vote_time_ms * 1'000);
+        const auto record = world.read(node, "/transactions/abandoned");
+        ++world.statistics().checks;
+        if (record && record->at("state") != "ABORT") {
+            world.report(Check::progress, "not aborted at its deadline: " + json_text(*record));
+        }
+        return;
+    }
+    world.report(Check::progress, "no auction node votes after the faults");
+}
+
 }  // namespace gavel::server_simulation

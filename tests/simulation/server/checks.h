@@ -8,4 +8,8 @@ namespace gavel::server_simulation {
 // request.
 void check_log(World& world);
 
+// Asks for a vote like a coordinator that then fails, for a caller that does not repeat its write.
+// The clients always repeat theirs, which aborts such a transaction before its deadline.
+void check_abandoned_transaction(World& world);
+
 }  // namespace gavel::server_simulation

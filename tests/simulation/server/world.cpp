@@ -277,7 +277,8 @@ void World::build() {
     std::vector<std::string> coordinators;
     if (queue_.happens(0.25) || needs_coordinators(bug_)) coordinators = {"t1", "t2"};
     const bool votes_are_slow = queue_.happens(0.3);
-    loses_participant_ = !coordinators.empty() && !votes_are_slow;
+    has_coordinators_ = !coordinators.empty();
+    loses_participant_ = has_coordinators_ && !votes_are_slow;
     std::vector<std::string> coordinator_urls;
     for (const auto& name : coordinators) coordinator_urls.push_back(url(name + ":9100"));
     shared["COORDINATOR_URL"] = joined(coordinator_urls, ',');
@@ -402,6 +403,7 @@ std::optional<Finding> World::run() {
     if (!finding_) lot_watcher_->check();
     if (!finding_) box_office_.check();
     if (!finding_) check_raised(*this, auction_nodes_.front());
+    if (!finding_ && has_coordinators_) check_abandoned_transaction(*this);
     if (!finding_ && replaces_cluster_ && !log_is_in_database_ && auction_nodes_.size() > 1) {
         // The other services know only the first members.
         for (const auto& node : nodes_) {

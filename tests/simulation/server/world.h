@@ -228,6 +228,7 @@ class World {
     std::vector<std::unique_ptr<Node>> nodes_;
     std::vector<std::string> auction_nodes_;  // host:port
     std::vector<std::string> gateways_;
+    bool has_coordinators_ = false;
     bool loses_participant_ = false;
     std::map<std::string, SimDisk::Copy> copies_;  // older copies of disks, by machine
     Machine operator_machine_{queue_, "operator"};
