@@ -71,6 +71,7 @@ export class DashboardPage {
   #context;
   #origin;
   #unanswered = new Set();
+  #isLeaving = false;
   problems = [];
 
   // In a browser context of its own. beforeLoad(page) runs before the page is opened.
@@ -106,7 +107,9 @@ export class DashboardPage {
     });
     // Otherwise the old page could take the answers that a test has prepared for the new one.
     // With about:blank, Chromium would start a new process for each page.
+    this.#isLeaving = true;
     await this.page.goto(new URL('favicon.svg', url).href);
+    this.#isLeaving = false;
     this.problems = [];
     this.#unanswered.clear();
     await this.page.setViewportSize(DESKTOP);
@@ -141,8 +144,9 @@ export class DashboardPage {
       page.on(end, (request) => this.#unanswered.delete(request));
     }
     page.on('dialog', (dialog) => {
+      if (this.#isLeaving) return dialog.accept(); // the last test has left a form unsaved
       this.problems.push(`dialog: ${dialog.message()}`);
-      dialog.dismiss();
+      return dialog.dismiss();
     });
     page.on('pageerror', (error) => this.problems.push(`uncaught: ${error.stack}`));
     page.on('console', (message) => {

@@ -1,5 +1,5 @@
 // Keeps what was typed into a form when the user leaves it and comes back. A reload would lose
-// it, so the browser asks first.
+// it, so the browser asks first while the form is shown.
 
 import { button } from '../../parts/button.js';
 import { element } from '../../parts/element.js';
@@ -18,7 +18,7 @@ export class UnsavedChanges {
       this.#isEdited ||= isTrusted;
     });
     addEventListener('beforeunload', (event) => {
-      if (this.#isEdited) event.preventDefault();
+      if (this.#isEdited && form.offsetParent !== null) event.preventDefault();
     });
     this.root = element('p', { className: 'note', hidden: true }, texts.staff.unsaved, ' ',
       button(texts.staff.discardChanges, () => {
