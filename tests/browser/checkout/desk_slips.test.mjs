@@ -83,7 +83,7 @@ scenario('a paddle in the amount field is not booked', async (room, { checkout }
   await desk.handOver('103', 'Ann', 104);
   await desk.inspect('paddle-as-amount');
   await desk.type('\n');
-  await expectCount(desk.dialog, 0);
+  await expectCount(desk.page.locator('dialog'), 0); // it is removed when the form has its answer
   await desk.part('[name="amount"]:focus').waitFor();
   await desk.type('\n');
   await desk.confirm(checkout.openInstead({ name: 'Bob (Paddle 104)' }));

@@ -2,7 +2,7 @@
 // wrong field, or more money than the bill.
 
 import { AMOUNT_DECIMALS } from '../../limits.js';
-import { confirmationForm, opened } from '../../parts/confirmation.js';
+import { confirmationForm, dialogOf, opened } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
 import { labelOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -47,7 +47,7 @@ export function askAboutAmount({ paper, typed, amount, action, holder, uses }) {
   /** @type {Choice[]} */
   const choices = excess < 0 ? ['part'] : [...uses];
   if (holder) choices.unshift('open');
-  const { form, heading, cancel } = confirmationForm({
+  const { form, cancel } = confirmationForm({
     title: texts.checkout.unusualAmount({ amount: moneyOf(amount, paper.currency) }), action,
     body: element('div', { className: 'question data' }, ...[
       `${partyWords(paper)}: ${balance}`,
@@ -59,8 +59,7 @@ export function askAboutAmount({ paper, typed, amount, action, holder, uses }) {
   form.lastElementChild?.replaceWith(element('div', { className: 'question' }, cancel,
     ...choices.map((value) => (
       element('button', { className: 'button data', type: 'submit', value }, words[value])))));
-  const dialog = element('dialog', { className: 'dialog' }, form);
-  dialog.setAttribute('aria-labelledby', heading.id);
+  const dialog = dialogOf(form);
   cancel.addEventListener('click', () => dialog.close(''));
   return /** @type {Promise<Choice | ''>} */ (opened(dialog));
 }
