@@ -12,7 +12,7 @@ export function confirm(question) {
 }
 
 export function confirmationForm({ title, body, action, danger = false }) {
-  const heading = element('h2', { id: newId('confirmation'), textContent: title });
+  const heading = element('h2', { textContent: title });
   const cancel = button(texts.shell.cancel, () => cancel.closest('dialog')?.close(''));
   const go = element('button', {
     className: `button ${danger ? 'button-danger' : 'button-primary'}`,
@@ -21,7 +21,7 @@ export function confirmationForm({ title, body, action, danger = false }) {
   const form = element('form', { method: 'dialog' }, heading,
     typeof body === 'string' ? element('p', { className: 'data' }, body) : body,
     element('div', { className: 'dialog-actions' }, cancel, guarded(go)));
-  return { form, heading, cancel };
+  return { form, cancel };
 }
 
 // The form's first heading names the dialog.

@@ -15,7 +15,7 @@ declare module '*/confirmation.js' {
   type Question = { title: string; body: Node | string; action: string; danger?: boolean };
   function confirm(question: Question): Promise<boolean>;
   function confirmationForm(question: Question):
-    { form: HTMLFormElement; heading: HTMLElement; cancel: HTMLButtonElement };
+    { form: HTMLFormElement; cancel: HTMLButtonElement };
   function dialogOf(form: HTMLFormElement): HTMLDialogElement;
   function opened(dialog: HTMLDialogElement): Promise<string>;
 }
