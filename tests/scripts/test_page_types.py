@@ -17,8 +17,8 @@ BUTTON = "frontend/static/parts/button.js"
 
 # A file, a text in it, its replacement, and a pattern of the message.
 MISSPELLINGS = (
-    (PANEL, "before.paper.paid", "before.paper.payed", "party_panel.js.*'payed' does not exist"),
-    (PANEL, "listed.total", "listed.totl", "party_panel.js.*'totl' does not exist"),
+    (PANEL, "paper.balance", "paper.balanse", "party_panel.js.*'balanse' does not exist"),
+    (PANEL, "summaryOf(listed)", "summaryOf(listed.totl)", "party_panel.js.*'totl' does not exist"),
     (PANEL, "checkout.undo", "checkout.und", "party_panel.js.*'und' does not exist"),
     (PANEL, "this.#model = model;", "this.#model = model; model.identty.listen(() => {});",
      "party_panel.js.*'identty' does not exist"),
