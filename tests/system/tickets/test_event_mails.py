@@ -127,7 +127,7 @@ class EventMails(ItemsTest, MachinesTest):
         ann, orders = self.entered(ANN), self.path + "/items/1/orders"
         for _ in range(3):
             self.ask("POST", orders, {"bidder": ann.name, "notify": False}, 201)
-        self.ask("DELETE", orders + "/3", "[" * 100 + "]" * 100)  # earlier releases ignored the body
+        self.ask("DELETE", orders + "/3", "[" * 100 + "]" * 100)  # any body, as in earlier releases
         self.pay(invoice_path(self.gala, ann), 110)
         self.assertEqual(self.subjects(ANN), [])
 
