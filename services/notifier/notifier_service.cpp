@@ -1,5 +1,6 @@
 #include "services/notifier/notifier_service.h"
 
+#include <algorithm>
 #include <limits>
 #include <memory>
 #include <optional>
@@ -254,7 +255,9 @@ Task<Response> NotifierService::add_webhook(JSONRequest request) {
     webhook.created_us = host_.wall_clock_us();
     // 409 if another webhook has the id. A gateway chooses it for a request that may be repeated.
     const auto chosen = request.query_number("id", max_position);
-    webhook.id = chosen ? static_cast<std::int64_t>(*chosen) : webhook.created_us / 1000;
+    webhook.id = chosen ? static_cast<std::int64_t>(*chosen)
+                        : std::max(webhook.created_us / 1000, last_webhook_id_ + 1);
+    last_webhook_id_ = std::max(last_webhook_id_, webhook.id);
     if (webhook.secret.empty()) webhook.secret = make_webhook_secret(host_);
     co_await registry_.begin_timed_numbers();
     co_await registry_.add(webhook);

@@ -89,7 +89,8 @@ class NotifierService : public JSONRequestHandler {
     TakeOver take_over_ = TakeOver::none;
     TakeOver mail_take_over_ = TakeOver::none;  // see NotifierOptions::mails_for_leader
     bool is_changing_numbering_ = false;
-    std::uint64_t pending_ = 0;  // notices for webhooks, at the last count
+    std::uint64_t pending_ = 0;         // notices for webhooks, at the last count
+    std::int64_t last_webhook_id_ = 0;  // two webhooks can be added in the same millisecond
     std::stop_source stopping_;
     WriteErrorReporter trouble_;
     NoticeStore store_;

@@ -129,6 +129,14 @@ TEST_CASE("operators add, list and remove webhooks") {
     CHECK(notifier.get("/webhooks")->body() == R"({"webhooks":[]})");
 }
 
+TEST_CASE("webhooks that are added in the same millisecond get different ids") {
+    Notifier notifier;
+    const std::string body = R"({"url":"https://example.com/"})";
+    CHECK(notifier.ask("POST", "/webhooks?id=5000", body)->header("Location") == "/webhooks/5000");
+    CHECK(notifier.ask("POST", "/webhooks", body)->header("Location") == "/webhooks/5001");
+    CHECK(notifier.ask("POST", "/webhooks", body)->header("Location") == "/webhooks/5002");
+}
+
 TEST_CASE("operators turn a webhook off and on, test it, and replace its secret") {
     Notifier notifier;
     notifier.ask("POST", "/webhooks",
