@@ -16,7 +16,8 @@ COMMITS = {"0.2": "8ec7af0c9b97bdb323e14c24ed7b0acce3bfdb94",
            "0.3": "cda562352a334ea39c4244f1d9c45e5c4ed90637",
            "0.4": "b17866d875bff4492e953ee94e6942e8efa9da24",
            "0.5": "c0769b0502724477e31cff98e7668bafc6df2bd0",
-           "0.6": "05a567707c570dcb6a4cca80876c698fd013af80"}
+           "0.6": "05a567707c570dcb6a4cca80876c698fd013af80",
+           "0.7": "b85579b11ffa1f1d89e67aa675fd05357f353485"}
 ROOT = Path(__file__).resolve().parents[2]
 # These releases have spdlog in their headers. The function instantiates the formatting.
 LOGGING = """

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import subprocess
 
@@ -35,6 +36,10 @@ def upgrade(process):
 
 def version_of(executable):
     return subprocess.check_output([executable, "--version"], text=True)
+
+
+def format_of(executable):
+    return int(re.search(r"format (\d+)", version_of(executable))[1])
 
 
 def post_as_house(node, path, body, headers=()):
@@ -352,6 +357,14 @@ class From06(Upgrade, RaftTest):
         self.assertTrue(is_lot_paid())
         self.assertEqual(post(undo)["invoice"]["balance"], 530)
         cluster.wait_equal_books()
+
+
+class From07(Upgrade, RaftTest):
+    release = "0.7"
+    new_fields = {}
+
+    def test_a_newer_format_has_a_field_here_that_the_release_does_not_know(self):
+        self.assertEqual(bool(self.new_fields), format_of(EXECUTABLE) > format_of(self.previous))
 
 
 class SetupOfMachines(MachinesTest):
