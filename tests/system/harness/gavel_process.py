@@ -69,7 +69,7 @@ def free_port(host: str = HOST) -> int:
     call the port at `host`."""
     held = socket.socket(socket.AF_INET, socket.SOCK_STREAM)
     held.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-    held.bind((HOST, 0))
+    held.bind(("", 0))  # all addresses, since some servers use another one than HOST
     _held_ports.append(held)
     port = held.getsockname()[1]
     HOSTS[port] = host
