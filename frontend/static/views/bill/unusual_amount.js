@@ -59,7 +59,5 @@ export function askAboutAmount({ paper, typed, amount, action, holder, uses }) {
   form.lastElementChild?.replaceWith(element('div', { className: 'question' }, cancel,
     ...choices.map((value) => (
       element('button', { className: 'button data', type: 'submit', value }, words[value])))));
-  const dialog = dialogOf(form);
-  cancel.addEventListener('click', () => dialog.close(''));
-  return /** @type {Promise<Choice | ''>} */ (opened(dialog));
+  return /** @type {Promise<Choice | ''>} */ (opened(dialogOf(form)));
 }
