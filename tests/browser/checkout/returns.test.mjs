@@ -318,3 +318,21 @@ testOnce('a refund of units proposes what is left of their price after a discoun
   await cleo.fill({ quantity: '1' });
   await expectValue(cleo.part('dialog [name="amount"]'), '80.00');
 });
+
+testOnce('a refund proposes the tickets also if their seats arrive late', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const ann = await room.seat('Ann Lee', '71');
+  await room.api('POST', 'items', { name: 'Dinner', price: 100, admits: true });
+  await room.api('POST', 'items/1/orders', { bidder: `#${ann.number}`, quantity: 2 });
+  await room.api('POST', `invoices/${ann.number}/payments`, { amount: 200, method: 'cash' });
+  const cleo = await room.visit('Cleo', 'clerk', billOf(room, ann));
+  await cleo.shows('.party-details', '2 × Dinner');
+  let sendSeats;
+  const chosen = new Promise((resolve) => { sendSeats = resolve; });
+  await cleo.page.route('**/seats?buyer=*', (route) => chosen.then(() => route.continue()));
+  await cleo.chooseMore(room.texts.checkout.refund);
+  await cleo.part('[name="reduced"]').selectOption({ label: 'Order: 2 × Dinner' });
+  sendSeats();
+  await expectValue(cleo.part('dialog [name="quantity"]'), '2');
+  await expectValue(cleo.part('dialog [name="amount"]'), '200.00');
+});

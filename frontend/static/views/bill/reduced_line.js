@@ -74,19 +74,19 @@ export class ReducedLineFields {
       this.#stayValid.hidden = !withTax || !this.#seats.hasSeats
         || (this.namesLine && Number(this.#quantity.value) > 0);
     };
-    this.#seats.load(paper).then(warn);
-    this.#choice.control.addEventListener('input', () => {
+    const proposeUnits = () => {
       const line = this.#line;
       this.#seats.show(line);
       this.#quantity.control.value = line && withTax && this.#seats.hasSeats
         ? this.#unitsFor(line, amount.peek({ currency }), currency) : '';
-    });
+    };
+    this.#choice.control.addEventListener('input', proposeUnits);
     this.#seats.root.addEventListener('input', () => {
       if (this.#seats.units > 0) this.#quantity.control.value = String(this.#seats.units);
       this.#quantity.clear();
     });
     this.#quantity.root.hidden = true;
-    this.root.addEventListener('input', () => {
+    const followUnits = () => {
       const line = this.#line;
       this.#quantity.root.hidden = line?.kind !== 'item';
       warn();
@@ -94,6 +94,14 @@ export class ReducedLineFields {
       if (line?.unit_price === undefined || !Number.isInteger(count) || count < 1) return;
       amount.control.value = formatForField(priceOf(paper, line, count, withTax), currency);
       amount.clear();
+    };
+    this.root.addEventListener('input', followUnits);
+    this.#seats.load(paper).then(() => {
+      warn();
+      // The desk may have chosen a line before the seats arrived. What it has typed stays.
+      if (amount.value !== '' || this.#quantity.value !== '') return;
+      proposeUnits();
+      followUnits();
     });
   }
 
