@@ -39,10 +39,10 @@ async function makeSale(fields, lots) {
 }
 
 // Returns the guest's name in auctions.
-async function joinAsGuest(dashboard) {
+async function joinAsGuest(dashboard, name = 'Ann') {
   const [{ link, number }] = await operator.makeCards(1, 600);
   await dashboard.go(new URL(link).hash);
-  await dashboard.join('Ann');
+  await dashboard.join(name);
   return `#${number}`;
 }
 
@@ -194,7 +194,7 @@ scenario('a retracted bid is neither counted nor shown as outbid', async (dashbo
 
 scenario('a lot shows each correction, and its bidder gets a notice', async (dashboard) => {
   const { page } = dashboard;
-  const guest = await joinAsGuest(dashboard);
+  const guest = await joinAsGuest(dashboard, 'Ann Whitfield');
   const { id } = await operator.createAuction({ name: 'Tea pott', starting_bid: 10 });
   const correct = (kind, reason, fields) => (
     post(`auctions/${id}/corrections`, { kind, reason, ...fields }));
@@ -205,7 +205,7 @@ scenario('a lot shows each correction, and its bidder gets a notice', async (das
   await expectText(dashboard.price, '$10.00');
   await expectText(dashboard.standing, 'The house has voided your bid.');
   await expectText(dashboard.notices, /^Corrected: Tea pott\s+The house has voided your bid\./);
-  await expectText(dashboard.bids.first(), /^Voided by the house: bid of Ann #\d+/);
+  await expectText(dashboard.bids.first(), /^Voided by the house: bid of Ann Whitfield #\d+/);
   await expectText(dashboard.bids.locator('.bid-amount'),
     /^New price\s+\$10\.00\s+Bid voided\s+\$500\.00$/);
   await correct('amend', 'item_problem', { name: 'Teapot' });
@@ -217,8 +217,9 @@ scenario('a lot shows each correction, and its bidder gets a notice', async (das
   await expectText(dashboard.leader, /^Result voided/);
   await expectText(page.locator('#account'), /\$600\.00 left$/);
   const words = [
-    `Latest bid of Ann ${guest} voided (Typing error)`, 'Changed: Title (Problem with the item)',
-    `Awarded to Ann ${guest} for $50.00 (Bid on paper)`, 'Result voided (Not paid)'];
+    `Latest bid of Ann Whitfield ${guest} voided (Typing error)`,
+    'Changed: Title (Problem with the item)',
+    `Awarded to Ann Whitfield ${guest} for $50.00 (Bid on paper)`, 'Result voided (Not paid)'];
   await expectText(page.locator('.corrections li > :first-child'), words.join('\n'));
   await expectText(page.locator('.corrections'), /by Olga #\d+\s+Title before: Tea pott/);
   await dashboard.inspect('corrections');

@@ -74,7 +74,7 @@ export class BidsPanel {
 }
 
 function bidRow(bid) {
-  return element('li', {},
+  return element('li', { className: bid.retracted_by === '' ? '' : 'bid-retraction' },
     element('span', { className: 'bid-bidder data' }, ...bidderCell(bid)),
     timeElement(bid.timestamp),
     element('span', { className: 'bid-amount' }, ...amountCell(bid)));
