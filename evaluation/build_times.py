@@ -1,7 +1,10 @@
 #!/usr/bin/env python3
 """Measures how long building and testing take, in a fresh clone of the last commit with empty
 caches. Run it on an idle machine that has the packages already, since it would also count their
-installation. The exit status is 1 if a step fails or misses its limit."""
+installation. The exit status is 1 if a step fails or misses its limit.
+
+The limits are for two cores. They grow on a slower machine, in proportion to the time that it needs
+to compile a reference source, which contains nothing of Gavel."""
 
 from __future__ import annotations
 
@@ -25,7 +28,14 @@ ROOT = Path(__file__).resolve().parents[1]
 BOOK = "services/auction/book/auction_book.cpp"
 SERVICES = (*servers.SERVICES, "accounts_service")
 HANGS_AFTER_S = 2 * 3_600
-LIMITS_S = {"run": 4 * 60, "test": 10 * 60, "edit": 45, "ci": 70 * 60}  # on two cores
+LIMITS_S = {"run": 4 * 60, "test": 10 * 60, "edit": 45, "ci": 70 * 60}
+REFERENCE = """#include <nlohmann/json.hpp>
+#include <regex>
+bool matches(const char* text) {
+    return std::regex_match(nlohmann::json::parse(text).dump(), std::regex(text));
+}
+"""
+REFERENCE_S = 3.6  # on the machine for which the limits hold as they are
 
 
 @dataclass(frozen=True)
@@ -42,6 +52,20 @@ def timed(work: Callable[[], object]) -> Times:
     began_s, cpu_before_s = time.monotonic(), cpu_s()
     work()
     return Times(time.monotonic() - began_s, cpu_s() - cpu_before_s)
+
+
+def slowness() -> float:
+    """The factor for the limits on this machine; at least 1."""
+    command = '. scripts/common.bash; "$(release_compiler)" -std=c++20 -O2 -c -x c++ -o /dev/null -'
+
+    def compile_reference() -> None:
+        subprocess.run(["bash", "-c", command], cwd=ROOT, input=REFERENCE, text=True, check=True,
+                       env=os.environ | {"CCACHE_DISABLE": "1"})
+
+    times = min((timed(compile_reference) for _ in range(3)), key=lambda one: one.elapsed_s)
+    factor = max(1, times.elapsed_s / REFERENCE_S)
+    report("reference", times, f"the limits are multiplied by {factor:.2f}")
+    return factor
 
 
 def answers(url: str) -> bool:
@@ -107,10 +131,12 @@ def report(name: str, times: Times, remark: str) -> None:
 def measure_all(steps: set[str], baseline: str | None, folder: Path) -> bool:
     """False if a step missed its limit."""
     clone = Clone("HEAD", folder / "head")
+    factor = slowness()
     reached = True
-    for step, limit_s in LIMITS_S.items():
+    for step, usual_limit_s in LIMITS_S.items():
         if step not in steps:
             continue
+        limit_s = round(usual_limit_s * factor)
         times = (Clone("HEAD", folder / "ci") if step == "ci" else clone).measure(step)
         is_missed = times.elapsed_s > limit_s
         report(step, times, f"limit {limit_s} s" + (", missed" if is_missed else ""))
