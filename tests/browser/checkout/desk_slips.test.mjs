@@ -412,9 +412,18 @@ scenario('a level without its star is a question that later entries wait for', a
   await expectGifts([500, 500, 250, 250, 250, 250, 75, 20]);
 
   // Setting the level answers the question, unless entries came in between.
+  let sendResponses;
+  const asked = new Promise((resolve) => { sendResponses = resolve; });
+  await desk.page.route('**/orders', async (route) => {
+    const response = await route.fetch();
+    await asked;
+    await route.fulfill({ response });
+  });
   await desk.type('*500\n100\n*100\n72\n250\n73\n*250\n');
   await expectGifts([500, 500, 250, 250, 250, 250, 75, 20, 100]);
   await desk.page.evaluate(() => { location.hash = '#/operators/guests'; });
+  await desk.shows('dialog', '3 entries are still waiting');
+  sendResponses();
   await desk.shows('dialog', '2 entries are still waiting');
   await desk.confirm('Cancel');
   await desk.press('Paddle 250');

@@ -3,7 +3,7 @@
 
 import { TICK_MS } from '../../limits.js';
 import { confirm } from '../../parts/confirmation.js';
-import { element } from '../../parts/element.js';
+import { element, setText } from '../../parts/element.js';
 import { addressIn, guardView, hashAt, redirect } from '../../parts/router.js';
 import { texts } from '../../texts/staff_texts.js';
 
@@ -50,9 +50,11 @@ export class LeaveGuard {
    * @param {string} hash of the next page
    */
   async #ask(hash) {
-    const body = element('p', {}, texts.orders.leaveWarning({ count: this.#count() }));
+    const warning = () => texts.orders.leaveWarning({ count: this.#count() });
+    const body = element('p', {}, warning());
     const timer = setInterval(() => {
       if (this.#count() === 0) body.closest('dialog')?.close('yes');
+      else setText(body, warning());
     }, TICK_MS);
     this.#isAsking = true;
     const leaves = await confirm(
