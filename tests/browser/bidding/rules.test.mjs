@@ -82,6 +82,25 @@ scenario('minus and plus step a maximum, and the question about a high one calls
     await expectText(dashboard.standing, 'You lead at $50, your maximum is $9,000.');
   });
 
+scenario('on a phone, the form for a maximum leaves the price and the time in view',
+  async (dashboard) => {
+    const { page, sale } = dashboard;
+    await dashboard.sell({ name: 'In view', startingBid: '50', seconds: 600, options: async (form) => {
+      await form.getByLabel('Maximum bids').check();
+      await stepsOf('5')(form);
+    } });
+    await dashboard.bidAs('ann');
+    await page.setViewportSize({ width: 360, height: 640 });
+    await sale.getByRole('button', { name: 'Set a maximum' }).click();
+    await sale.getByLabel('Your maximum', { exact: true }).fill('70');
+    const form = await sale.locator('.bid-box').boundingBox();
+    for (const part of ['.price', '.time-left']) {
+      const { y, height } = await sale.locator(`.bid-bar ${part}`).boundingBox();
+      assert.ok(y >= 0 && y + height <= form.y, `${part} is above the form`);
+    }
+    await dashboard.inspect('maximum-form');
+  });
+
 scenario('eBay’s increments give the lowest valid bid', async (dashboard) => {
   await dashboard.sell({ name: 'By steps', startingBid: '24.5', options: (form) => (
     form.getByLabel('Bid increments').selectOption('growing with the price')) });
