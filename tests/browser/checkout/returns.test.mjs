@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test';
 
 import { chooseOnLine, PAY, STATUS } from '../harness/checkout_page.mjs';
 import { launchBrowser } from '../harness/dashboard_page.mjs';
-import { expectCount, expectValue, SLOWNESS } from '../harness/expect.mjs';
+import { expectCount, expectText, expectValue, SLOWNESS } from '../harness/expect.mjs';
 import { chosenLanguages, testOnce } from '../harness/language_choice.mjs';
 import { GalaRoom } from '../houses/gala_room.mjs';
 
@@ -176,6 +176,34 @@ testOnce('the desk is asked before a parcel goes to a changed address', { timeou
   await cleo.inspect('changed-address');
   await cleo.confirm(parcels.sendMoved);
   await cleo.shows('.parcel-note', 'Sent on', '9 Far Street, Australia');
+  assert.deepEqual(room.problems, []);
+});
+
+testOnce('the desk is asked about a postage above the price of its lots', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { texts: { parcels, account, shell }, sale } = room;
+  await room.operator.request('PATCH', `/api/sales/${sale.id}`, { delivery: true });
+  const ann = await room.seat('Ann Lee', '71');
+  await sellLot(room, ann, 50);
+  await ann.request('PUT', `/api/accounts/${ann.number}/address`, { address: '2 Ann Road' });
+  const path = `invoices/${ann.number}`;
+  const postage = async () => (await room.api('GET', path)).invoice.delivery.postage;
+  await room.api('PUT', `${path}/delivery`, { method: 'deliver' });
+  const cleo = await room.visit('Cleo', 'clerk', billOf(room, ann));
+  const question = cleo.page.getByRole('dialog', { name: /^Postage of .*650\.00\?$/ });
+  await cleo.press(parcels.setPostage);
+  await cleo.fill({ amount: '650' });
+  await cleo.press(account.save, cleo.dialog);
+  await expectText(question.locator('p'), /more than the price .*50\.00\.$/);
+  await cleo.inspect('high-postage');
+  await question.getByRole('button', { name: shell.cancel }).click();
+  await expectCount(question, 0);
+  await expectValue(cleo.part('dialog [name="amount"]'), '650');
+  assert.equal(await postage(), null);
+  await cleo.press(account.save, cleo.dialog);
+  await question.getByRole('button', { name: account.save }).click();
+  await cleo.shows('.parcel-note', '650.00');
+  assert.equal(await postage(), 650);
   assert.deepEqual(room.problems, []);
 });
 

@@ -4,6 +4,7 @@
 import { changePaper } from '../../connection/staff_requests.js';
 import { formatForField } from '../../format/amounts.js';
 import { AmountField } from '../../parts/amount_field.js';
+import { confirm } from '../../parts/confirmation.js';
 import { textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -101,7 +102,24 @@ function askForPostage({ paper: invoice, path, tag }, ofSale) {
       return given === undefined || percent === undefined ? null
         : { amount: given, tax_percent: percent ?? undefined };
     },
-    send: (fields, onRetry) => changePaper('PUT', `${path}/delivery/postage`, fields, onRetry, tag),
+    send: async (fields, onRetry) => (await isMeant(invoice, fields.amount)
+      ? changePaper('PUT', `${path}/delivery/postage`, fields, onRetry, tag) : null),
+  });
+}
+
+/**
+ * Asks about a new postage above the price of the parcel's lots, which may lack its decimal point.
+ * @param {Invoice} invoice
+ * @param {number} amount
+ */
+function isMeant({ currency, delivery, lines }, amount) {
+  const ids = delivery?.lots.map((lot) => lot.auction_id) ?? [];
+  const price = lines
+    .filter(({ kind, auction_id: id }) => kind === 'hammer' && ids.includes(id ?? ''))
+    .reduce((sum, line) => sum + line.amount, 0);
+  return ids.length === 0 || amount <= price || amount === delivery?.postage || confirm({
+    title: texts.parcels.surePostage({ amount: moneyOf(amount, currency) }),
+    body: texts.parcels.aboveLots({ price: moneyOf(price, currency) }), action: texts.account.save,
   });
 }
 
