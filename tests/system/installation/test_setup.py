@@ -442,11 +442,13 @@ class Consequences(SetupTest):
         self.allow_fault("has passed during an outage", "the test stops the server")
         gavel = self.platform()
         owner = setup_session(gavel)
+        file = gavel.data_dir / "setup.json"
+        wait_for(file.exists, 10, "the first start has saved its address")
         lot = gavel.create(duration_seconds=8)
         gavel.stop()
         wait_until(lot["closing_time"])
         # What release 0.5 saves at the first start after a long outage.
-        file, now = gavel.data_dir / "setup.json", int(time.time())
+        now = int(time.time())
         file.write_text(json.dumps({**json.loads(file.read_text()), "outage_from": now - 600,
                                     "outage_until": now}))
         gavel.start()
