@@ -29,6 +29,9 @@ export function launchBrowser(executablePath = CHROMIUM) {
   return chromium.launch({
     executablePath,
     args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking', '--no-first-run', ...THRIFTY],
+    // Chromium sets this variable while its other threads call getenv(). Adding a variable can free the
+    // array that they read, which crashes the browser as it starts. Replacing a value does not.
+    env: { VK_ICD_FILENAMES: '/dev/null', ...process.env },
   });
 }
 
