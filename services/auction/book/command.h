@@ -594,6 +594,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_offset_gifts = 35;
     static constexpr std::uint8_t rules_with_archived_raised = 35;
     static constexpr std::uint8_t rules_with_event_ends = 35;  // and guests who are coming
+    static constexpr std::uint8_t rules_of_0_8 = 36;           // all that version.h lists for it
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;

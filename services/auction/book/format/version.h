@@ -41,7 +41,9 @@ namespace gavel::auction {
 // 34: the deadline of a decided transaction
 // 35: one allocation of payments; acts of the desk and their undo; prices that include tax; charges
 //     of a part of a bill; the addresses of parcels; what an archived sale has raised
-inline constexpr std::uint8_t format_version = 35;
+// 36: time that is given back after an outage; steps of the clock that move no lot; lots that
+//     follow their sale's schedule
+inline constexpr std::uint8_t format_version = 36;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
 // the rules (command.h), snapshots by their Layout.
