@@ -13,6 +13,7 @@ gavel_embedding_library(gavel_dashboard ${embedding})
 
 # It also has the manual, which scripts/cmake/manual.cmake renders.
 file(GLOB_RECURSE pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/* manual/*)
+list(APPEND pages ${PROJECT_SOURCE_DIR}/CHANGELOG.md)
 set(renderer ${PROJECT_SOURCE_DIR}/scripts/cmake/manual.cmake)
 set(embedding ${CMAKE_CURRENT_BINARY_DIR}/gavel_manual.cpp)
 file(CONFIGURE OUTPUT pages.txt CONTENT "${pages}")

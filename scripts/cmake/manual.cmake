@@ -27,7 +27,8 @@ function(render source name)
   execute_process(COMMAND ${CMARK_GFM} --extension table ${source}
     OUTPUT_VARIABLE BODY COMMAND_ERROR_IS_FATAL ANY)
   # The pages are served from one folder, so that an address does not depend on the page's reader.
-  string(REGEX REPLACE "href=\"(\\.\\./)?(${readers})?([A-Za-z-]+)\\.md" "href=\"\\3.html" BODY "${BODY}")
+  string(REGEX REPLACE "href=\"(\\.\\./)+CHANGELOG\\.md" "href=\"changelog.html" BODY "${BODY}")
+  string(REGEX REPLACE "href=\"(\\.\\./|docs/)?(${readers})?([A-Za-z-]+)\\.md" "href=\"\\3.html" BODY "${BODY}")
   string(REPLACE "src=\"../pictures/" "src=\"pictures/" BODY "${BODY}")
   string(REPLACE "href=\"README.html" "href=\"index.html" BODY "${BODY}")
   # The source files are not in the executable, so their names become plain text.
@@ -46,6 +47,7 @@ foreach(source IN LISTS sources)
   get_filename_component(name ${source} NAME_WE)
   render(${source} ${name})
 endforeach()
+render(${ROOT}/CHANGELOG.md changelog)
 file(RENAME ${MANUAL}/README.html ${MANUAL}/index.html)  # the table of contents
 
 file(COPY ${ROOT}/frontend/manual/manual.css ${ROOT}/docs/pictures DESTINATION ${MANUAL}

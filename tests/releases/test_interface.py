@@ -128,7 +128,7 @@ class Comparison(unittest.TestCase):
                              [place])
 
     def test_the_manual_explains_each_deliberate_difference(self):
-        manual = (ROOT / "docs/operators/upgrading.md").read_text()
+        manual = (ROOT / "CHANGELOG.md").read_text()
         self.assertEqual([title for _, title, _ in DELIBERATE if title not in manual], [])
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A cluster of release 0.4, which has no TLS, takes the steps of upgrading.md while clients
+"""A cluster of release 0.4, which has no TLS, takes the steps of CHANGELOG.md while clients
 bid."""
 
 from __future__ import annotations
