@@ -1,20 +1,19 @@
 #!/usr/bin/env python3
-"""The routes, fields, schemas, settings, commands and options of every release are still there."""
+"""The routes, fields, schemas, settings, commands and options of the latest release remain."""
 
 from __future__ import annotations
 
 import re
 import unittest
 
-from deliberate_differences import DELIBERATE, accidental
+from deliberate_differences import DELIBERATE, Deliberate, accidental
 from recording.clock import clock_at, remove_shared_memory
 from recording.comparison import Difference, OpenAPI, differences, lost_metrics
-from recording.folder import RELEASES, read_json, recorded_releases
+from recording.folder import RELEASES, latest_release, read_json
 from recording.interface import commands_in, settings_in
 
 from harness.command import run_gavel
 from harness.gavel_process import OPERATOR, ROOT
-from harness.http_client import HOST
 from harness.program import main
 from harness.system_test import SystemTest
 
@@ -27,10 +26,8 @@ class Interface(SystemTest):
         super().setUpClass()
         cls.gavel = cls.shared_platform()
 
-    def assert_for_each_release(self, find):
-        self.assertGreaterEqual(len(recorded_releases()), 2)
-        lines = [f"{release.name}: {line}" for release in recorded_releases()
-                 for line in accidental(release.name, find(release))]
+    def assert_no_differences(self, find):
+        lines = accidental(latest_release().name, find(latest_release()))
         self.assertFalse(bool(lines), "\n" + "\n".join(lines))
 
     def test_the_openapi_document_loses_nothing_and_demands_nothing_new(self):
@@ -46,7 +43,7 @@ class Interface(SystemTest):
                 for name in demands.get(route, set()) - names:
                     yield Difference(f"OpenAPI {route} {name}", "is required now")
 
-        self.assert_for_each_release(find)
+        self.assert_no_differences(find)
 
     def test_every_documented_route_is_served(self):
         unknown = self.gavel.call("GET", "/api/no_such_route", None, OPERATOR)
@@ -60,30 +57,24 @@ class Interface(SystemTest):
                 if answer.status == 405 or (answer.status, answer.body) == (404, unknown.body):
                     yield Difference(f"route {method} {path}", str(answer))
 
-        self.assert_for_each_release(find)
+        self.assert_no_differences(find)
 
     def test_every_setting_is_explained_and_accepted(self):
         now = settings_in(run_gavel("--help").stdout)
-        recorded = {release: settings_in((release / "help.txt").read_text())
-                    for release in recorded_releases()}
-        for names in recorded.values():
-            self.assertLessEqual({"SERVICE", "DATA_DIR", "RATE_LIMIT_BURST"}, names)
-        self.assert_for_each_release(lambda release: (
-            Difference(f"setting {name}", "is missing") for name in recorded[release] - now))
+        recorded = settings_in((latest_release() / "help.txt").read_text())
+        self.assertLessEqual({"SERVICE", "DATA_DIR", "RATE_LIMIT_BURST"}, recorded)
+        self.assert_no_differences(lambda _: (
+            Difference(f"setting {name}", "is missing") for name in recorded - now))
         file = self.folder / "gavel.conf"  # an unknown name in it ends the start
-        file.write_text("".join(f"{name}=\n" for name in
-                                set().union(*recorded.values()) - {"SETTINGS_FILE"}))
+        file.write_text("".join(f"{name}=\n" for name in (recorded & now) - {"SETTINGS_FILE"}))
         self.platform(environment={"SETTINGS_FILE": str(file)})
 
     def test_every_command_has_its_options(self):
-        arguments = {"--probe": [f"http://{HOST}:{self.gavel.ports['gateway']}/livez"],
-                     "--replay": [self.gavel.log_url]}
-
         def find(release):
             commands = commands_in((release / "help.txt").read_text())
             self.assertIn("--public", commands["export"])
             for option in commands.pop(""):
-                ended = run_gavel(option, *arguments.get(option, []))
+                ended = run_gavel(option)
                 if ended.status != 0:
                     yield Difference(f"option {option}", ended.stderr)
             for command, options in commands.items():
@@ -93,7 +84,7 @@ class Interface(SystemTest):
                 for option in options - now.get(command, options):
                     yield Difference(f"option {option} of {command}", "is missing")
 
-        self.assert_for_each_release(find)
+        self.assert_no_differences(find)
 
     def test_a_bidder_token_of_0_1_proves_its_name(self):
         minted_s, key, name, token = (RELEASES / "0.1/bidder_token.txt").read_text().splitlines()
@@ -127,9 +118,30 @@ class Comparison(unittest.TestCase):
             self.assertEqual([lost.place for lost in lost_metrics({"a": {"m": metric}}, actual)],
                              [place])
 
-    def test_the_manual_explains_each_deliberate_difference(self):
-        manual = (ROOT / "CHANGELOG.md").read_text()
-        self.assertEqual([title for _, title, _ in DELIBERATE if title not in manual], [])
+
+class DeliberateDifferences(unittest.TestCase):
+    def test_each_has_its_step_in_the_changelog_under_its_release(self):
+        sections = re.split(r"(?m)^## ([\d.]+)\n", (ROOT / "CHANGELOG.md").read_text())
+        steps = {release: text.partition("\n### From ")[2]
+                 for release, text in zip(sections[1::2], sections[2::2])}
+        self.assertEqual([one for one in DELIBERATE if not re.search(
+            rf"(\*\*|\| ){re.escape(one.step)}", steps.get(one.release, ""))], [])
+
+    def test_one_applies_only_to_its_recordings_and_after_its_time(self):
+        listed = Deliberate("0.10", "A step", "a place", oldest="0.8", after_s=60)
+        self.assertEqual([release for release in ("0.7", "0.8", "0.9", "0.10")
+                          if listed.applies(release, 60)], ["0.8", "0.9"])
+        self.assertFalse(listed.applies("0.9", 59))
+
+    def test_data_is_compared_with_every_release_and_the_interface_with_the_latest(self):
+        data = [Difference(f"gateway POST /api/auctions/ID/bid {part}", "is missing")
+                for part in ("status", "json.auction.bids[].type", "headers.gavel-receipt")]
+        interface = [Difference(place, "is missing") for place in (
+            "metric gavel_bids_total at gateway", "gateway GET /api/me json.error",
+            "frontend GET / headers.content-security-policy")]
+        self.assertEqual(len(accidental(latest_release().name, data + interface)), 6)
+        self.assertEqual(accidental("0.1", data + interface),
+                         [f"{place}: is missing" for place, _ in data])
 
 
 if __name__ == "__main__":

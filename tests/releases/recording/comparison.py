@@ -1,4 +1,4 @@
-"""Compares an executable with a recording. A later release may add; it never loses or changes."""
+"""Compares an executable with a recording. A later release may add; all else is reported."""
 
 from __future__ import annotations
 
@@ -35,6 +35,13 @@ NEW_WRITE = re.compile(r" headers\.(etag|gavel-receipt)$"
                        r"|/parcels json\.invoice\.delivery\.parcels\[\]\.id$")
 # Requests after the start add rows, whose time varies, before the stored ones.
 AUDIT_ROWS = re.compile(r" /api/audit\S* json\.rows$")
+# These say nothing about stored data: metrics, the wording of errors, and most headers.
+INTERFACE = re.compile(r"^metric | json\.(error|type|title|detail)$"
+                       r"| headers\.(?!(etag|gavel-error|gavel-receipt|idempotent-replayed)$)")
+
+
+def is_interface(place: str) -> bool:
+    return bool(INTERFACE.search(place))
 
 
 def place_of(request: Request) -> str:

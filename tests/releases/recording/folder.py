@@ -28,6 +28,10 @@ def recorded_releases() -> list[Path]:
     return sorted(path.parent for path in RELEASES.glob("*/openapi.json.xz"))
 
 
+def latest_release() -> Path:
+    return recorded_releases()[-1]
+
+
 def read_json(path: Path) -> Any:
     return json.loads(lzma.decompress(path.read_bytes()))
 
