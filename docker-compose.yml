@@ -18,8 +18,9 @@
 # Setup. docs/operators/backup.md explains both, and docs/operators/restore.md these commands:
 #
 #   docker compose run --rm restore --off-site                 restores the off-site copy
-#   docker compose run --rm restore --wait                     restores the last scheduled backup
-#   docker compose run --rm -T restore --wait - < backup.tar   restores a downloaded backup
+#   docker compose run --rm restore                            restores the last scheduled backup
+#   docker compose run --rm -T restore - < backup.tar          restores a downloaded backup
+#   docker compose exec accounts_service gavel confirm-restore   lets the restored house go on
 #   docker compose run --rm raft_node_3 rejoin                 lets a node return that has lost its volume
 #
 # With one auction service in place of the nodes, which has auctions of its own:

@@ -18,12 +18,18 @@ struct BackupChoice;
 // docs/operators/restore.md). All return a sentence on what they did, and throw std::runtime_error
 // with one that says what to do.
 
-// Ends the warning of each way back to an older state.
+// Ends the report of each way back to an older state.
+inline constexpr const char* notice_of_wait =
+    "The house waits, and takes no bids, until you confirm the restore. Start it, and then either "
+    "open the link that `gavel link --setup` prints, or run `gavel confirm-restore` "
+    "(docs/operators/restore.md, \"Confirming the restore\")";
+
+// Ends its warning instead, if the house does not wait.
 inline constexpr const char* invoice_numbers_warning =
     "Later numbers may have been issued, and would be given out again; before the next invoice "
     "or payment, see docs/operators/restore.md, \"Numbers after a restore\"";
 
-// For a log that was restored with the tools of PostgreSQL: logs the warning, and returns the entry
+// For a log that was restored with the tools of PostgreSQL: logs what to do, and returns the entry
 // that begins a generation.
 std::string mark_of_restored_database(bool waits);
 
@@ -70,7 +76,7 @@ struct RestoreTarget {
     raft::NodeSettings node;    // with a log: its path; it belongs to the first of the peers
     std::string database = {};  // the URL of PostgreSQL, if the log belongs there
     std::string name = {};      // of the target in the returned sentence; "": data_dir
-    bool waits = false;         // the house waits until an operator confirms the restore
+    bool waits = true;          // the house waits until an operator confirms the restore
 };
 
 // Throws if a restore cannot create this file.

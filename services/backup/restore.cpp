@@ -72,10 +72,6 @@ void write_people(const PeopleRecords& records, const std::string& path) {
     copy_database(draft.path(), path);  // the copy is complete without a write-ahead log
 }
 
-constexpr const char* notice_of_wait =
-    "The house waits until an operator confirms the restore in the dashboard "
-    "(docs/operators/restore.md)";
-
 // Also for a backup without invoices: the first ones may have been issued after it.
 std::string warning_about_invoices(const CheckedBackup& checked) {
     std::string text = "warning: ";
@@ -277,8 +273,8 @@ std::string restore_backup(const RestoreTarget& target, const BackupFolder& fold
 }
 
 std::string mark_of_restored_database(bool waits) {
-    service_logger("log")->warn("a restored database lacks the invoices since its backup. {}",
-                                invoice_numbers_warning);
+    service_logger("log")->warn("a restored database lacks what has happened since its backup. {}",
+                                waits ? notice_of_wait : invoice_numbers_warning);
     LinuxHost host;
     return record_of_new_generation(host, waits);
 }

@@ -18,14 +18,13 @@ struct SavedLog {
     std::uint64_t state_index = 0;  // `state` replaces the entries up to it
     std::string state = {};
     std::string final_state = {};    // a snapshot after the last entry; "": none
-    bool waits = false;              // the restored house waits for an operator's confirmation
+    bool waits = true;               // the restored house waits for an operator's confirmation
     std::int64_t backup_unix_s = 0;  // 0: unknown
 };
 
 // The log entry that begins a generation with a new id (services/contract/generations.h). The
 // other arguments are as in SavedLog.
-std::string record_of_new_generation(Host& host, bool waits = false,
-                                     std::int64_t backup_unix_s = 0);
+std::string record_of_new_generation(Host& host, bool waits, std::int64_t backup_unix_s = 0);
 
 // Creates the log of this node in a new file, and begins a generation. It uses only the host and
 // SQLite, so the simulator runs it, too.

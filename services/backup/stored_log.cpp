@@ -295,9 +295,10 @@ class ExportReader {
     std::string hash_;
 };
 
-// The house may have taken money since the export, so its saved cards must not be charged before
-// that is known. An import without any has exactly the entries of the export.
-bool begins_generation(const ExportReader& reader) {
+// Also without the wait, saved cards must not be charged before it is known what the house has
+// taken since the export. Otherwise such an import has exactly the entries of the export.
+bool begins_generation(const ExportReader& reader, bool waits) {
+    if (waits) return true;
     return std::any_of(reader.people().begin(), reader.people().end(), [](const auto& entry) {
         const std::string& record = entry.second;
         const json person =
@@ -306,7 +307,7 @@ bool begins_generation(const ExportReader& reader) {
     });
 }
 
-void import_to_database(ExportReader& reader, const std::string& url) {
+void import_to_database(ExportReader& reader, const std::string& url, bool waits) {
     if (reader.start() > 0) {
         throw std::runtime_error(
             "this export lacks the first entries, and a log in PostgreSQL needs all of them; "
@@ -321,9 +322,9 @@ void import_to_database(ExportReader& reader, const std::string& url) {
     std::uint64_t index = 0;
     database.import(reader.log_id(), [&]() -> std::optional<std::string> {
         if (index < reader.entries()) return reader.read(++index);
-        if (index++ == reader.entries() && begins_generation(reader)) {
+        if (index++ == reader.entries() && begins_generation(reader, waits)) {
             LinuxHost host;
-            return record_of_new_generation(host);
+            return record_of_new_generation(host, waits);
         }
         reader.expect_end();
         return std::nullopt;
@@ -331,14 +332,14 @@ void import_to_database(ExportReader& reader, const std::string& url) {
     store_people(database.attachments(), reader.people());
 }
 
-void import_to_file(ExportReader& reader, const std::string& path) {
+void import_to_file(ExportReader& reader, const std::string& path, bool waits) {
     LinuxHost host;
     LogWriter writer(host, path);
     if (reader.start() > 0) writer.begin_with(reader.start(), reader.read(reader.start()));
     for (std::uint64_t index = reader.start() + 1; index <= reader.entries(); ++index) {
         writer.add(reader.read(index));
     }
-    if (begins_generation(reader)) writer.add(record_of_new_generation(host));
+    if (begins_generation(reader, waits)) writer.add(record_of_new_generation(host, waits));
     const std::string events_path = path + ".events";
     std::optional<DraftDatabase> events;
     if (reader.start() > 0) {
@@ -566,7 +567,7 @@ void LogWriter::finish(const std::string& log_id) {
     close();  // after the caller's rename, no later start would look for the lock file
 }
 
-std::size_t import_log(const std::string& file_path, const std::string& log) {
+std::size_t import_log(const std::string& file_path, const std::string& log, bool waits) {
     ExportReader reader(file_path);
     if (reader.start() > 0 && !reader.has_early_events()) {
         throw std::runtime_error(file_path +
@@ -574,9 +575,9 @@ std::size_t import_log(const std::string& file_path, const std::string& log) {
                                  "export a log that has them");
     }
     if (is_postgres_url(log)) {
-        import_to_database(reader, log);
+        import_to_database(reader, log, waits);
     } else {
-        import_to_file(reader, path_of(log));
+        import_to_file(reader, path_of(log), waits);
     }
     return reader.entries();
 }

@@ -88,7 +88,8 @@ class LogWriter {
 };
 
 // Creates a log with the id, entries and hashes of an export, and stores its people beside it.
-// Names the line of a damaged export, and leaves no log then. Returns the number of entries.
-std::size_t import_log(const std::string& file_path, const std::string& log);
+// If the house `waits`, a further entry begins a generation and the wait, as after a restore.
+// Names the line of a damaged export, and leaves no log then. Returns the number of its entries.
+std::size_t import_log(const std::string& file_path, const std::string& log, bool waits);
 
 }  // namespace gavel

@@ -52,6 +52,7 @@
 #include "services/contract/api/nearest_name.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/history/history_store.h"
+#include "services/runner/commands/confirm_restore.h"
 #include "services/runner/commands/demo.h"
 #include "services/runner/commands/gateway_client.h"
 #include "services/runner/commands/members_command.h"
@@ -216,6 +217,14 @@ void extend_auctions(std::int64_t seconds) {
     std::cout << answer.at("extended") << " auctions end " << seconds << " s later\n";
 }
 
+CLI::Validator duration_in_seconds() {
+    return CLI::AsNumberWithUnit(
+               std::map<std::string, std::int64_t>{
+                   {"s", 1}, {"m", 60}, {"h", 3'600}, {"d", 86'400}},
+               CLI::AsNumberWithUnit::UNIT_REQUIRED)
+        .description("");
+}
+
 std::string version_text() {
     const std::string format = std::to_string(auction::Command::current_rules_version);
     return "gavel " GAVEL_VERSION " (format " + format + ")";
@@ -287,12 +296,21 @@ void restore_and_print_link(const RestoreOptions& options) {
         << "\nOn a server, run sudo gavel publish NAME now, which prints a link with that name.\n";
 }
 
+void add_wait_options(CLI::App& command, bool& waits) {
+    auto* const wait = command.add_flag("--wait")->description(
+        "the house waits until the restore is confirmed; the default");
+    command
+        .add_flag_callback(
+            "--no-wait", [&waits] { waits = false; },
+            "the house goes on at once; only if nothing has happened since")
+        ->excludes(wait);
+}
+
 // `backup` is the command's argument for a folder or an archive.
 void add_restore_options(CLI::App& command, CLI::Option* backup, RestoreOptions& options) {
-    command.add_flag("--wait", options.waits,
-                     "the house waits until an operator confirms the restore");
-    auto* const is_off_site = command.add_flag("--off-site", options.is_off_site,
-                                               "restore from BACKUP_REPOSITORY; implies --wait");
+    add_wait_options(command, options.waits);
+    auto* const is_off_site =
+        command.add_flag("--off-site", options.is_off_site, "restore from BACKUP_REPOSITORY");
     is_off_site->excludes(backup);
     command.add_flag("--list", options.lists, "only list the snapshots")->needs(is_off_site);
     const auto check_time = [](const std::string& text) -> std::string {
@@ -479,9 +497,7 @@ int run(std::vector<std::string> arguments) {
     command = add("extend", "end all open auctions later", [&] { extend_auctions(seconds); });
     command->add_option("TIME", seconds, "such as 90s, 10m or 2h")
         ->required()
-        ->transform(CLI::AsNumberWithUnit(
-            std::map<std::string, std::int64_t>{{"s", 1}, {"m", 60}, {"h", 3'600}, {"d", 86'400}},
-            CLI::AsNumberWithUnit::UNIT_REQUIRED));
+        ->transform(duration_in_seconds());
 
     std::vector<std::string> receipts;
     command = add("verify", "check the proof of an auction, and exit with 1 if it is wrong",
@@ -521,8 +537,26 @@ int run(std::vector<std::string> arguments) {
                             "the folder of the backup, a downloaded file, or - for standard input");
     add_restore_options(*restore, named, source);
     restore->footer(
-        "In a terminal, it asks whether to wait, or for the recovery sheet. See "
+        "With --off-site in a terminal, it asks for the recovery sheet. See "
         "docs/operators/restore.md.");
+
+    RestoreConfirmation confirmation;
+    command = add("confirm-restore", "let a restored house go on",
+                  [&] { std::cout << confirm_restore(confirmation); });
+    command
+        ->add_option("--extend", confirmation.extend_seconds,
+                     "more time for the running lots, such as 2h or 0s (Gavel's proposal)")
+        ->transform(duration_in_seconds())
+        ->type_name("TIME");
+    command
+        ->add_option("--next-number", confirmation.next_number,
+                     "of invoices, statements and gift receipts (Gavel's proposal)")
+        ->type_name("N");
+    command->add_flag("--send-mails", confirmation.sends_mails,
+                      "send the mails that have waited, instead of dropping them");
+    command->add_flag("--desk-payments-entered", confirmation.has_desk_payments,
+                      "the desk's lost payments are entered again, so saved cards may be charged");
+    command->footer("It needs the settings of a running server, which may be on another machine.");
 
     VolumeRestore volumes;
     command = add("restore-volumes", "check a backup, and write it to the folders of all services",
@@ -535,7 +569,7 @@ int run(std::vector<std::string> arguments) {
     command->add_flag("--replace", volumes.replaces, "set the present data aside");
     command->add_option("--only", volumes.only, "restore one service, while the others run")
         ->check(CLI::IsMember({"accounts_service", "history_service"}))
-        ->excludes("--wait");
+        ->excludes("--wait", "--no-wait");
     command->footer("It needs the settings of a node. docker compose run --rm restore runs it.");
 
     bool upgrades = false;
@@ -573,11 +607,13 @@ int run(std::vector<std::string> arguments) {
     command->add_option("FILE", file, "a new file, or - for standard output")->required();
     command->add_flag("--public", is_public, "write the proofs of all auctions, without secrets");
 
+    bool waits = true;
     command = add("import", "create a log from exported JSON Lines", [&] {
-        std::cout << import_log(file, log) << " entries\n";
-        std::cerr << "warning: an export lacks the invoices since it was made. "
-                  << invoice_numbers_warning << '\n';
+        std::cout << import_log(file, log, waits) << " entries\n";
+        if (!waits) std::cerr << "warning: an export lacks the invoices since it was made. ";
+        std::cerr << (waits ? notice_of_wait : invoice_numbers_warning) << '\n';
     });
+    add_wait_options(*command, waits);
     command->add_option("FILE", file, "the backup, or - for standard input")->required();
     command->add_option("LOG", log, "PATH or a value of AUCTION_LOG; it must not exist")
         ->required();

@@ -166,6 +166,18 @@ TEST_CASE("restore: without the wait, only a found payment's receipt waits for t
     CHECK(b.book.last_restore().mails_dropped_through == 0);
 }
 
+TEST_CASE("restore: the confirmation of a superseded server ends only that wait") {
+    WaitingGala b;
+    b.restore(false);
+    b.store(SetSetting{superseded_setting, "1"});
+    const LastRestore before = b.book.last_restore();
+    b.store(FinishRestore{.last_number = 6, .has_desk_payments = true});
+    CHECK(!waits_for_operator(b.book));
+    CHECK(b.book.last_restore() == before);
+    CHECK(b.book.billing().cards().awaits_desk_payments);
+    CHECK(b.book.billing().next_number() == 1);
+}
+
 TEST_CASE("restore: one of an earlier format asks only for the desk's payments") {
     GalaBook b(28);
     b.done({.action = BeginGeneration{"0123456789ab"}});

@@ -473,7 +473,7 @@ describe('cards', () => {
     const [known, unknown] = [fake.pay(pages[0]), fake.pay(pages[2])];
     const restored = `${gavel.dataDirectory}/restored`;
     await restart(() => {
-      runCommand(restored, 'restore', saved);
+      runCommand(restored, 'restore', '--no-wait', saved);
       fake.lacks = ['checkout_session_read'];
       return restored;
     });

@@ -763,7 +763,8 @@ describe('saved cards', () => {
       await results(sale, ['succeeded']);
       await restart(() => {
         mkdirSync(restored);
-        runCommand(restored, way, saved, ...way === 'import' ? [`${restored}/auction.db`] : []);
+        runCommand(restored, way, '--no-wait', saved,
+          ...way === 'import' ? [`${restored}/auction.db`] : []);
         return restored;
       });
       assert.equal((await api('POST', `${sale}/charges`, chargeOf(...guests))).code,

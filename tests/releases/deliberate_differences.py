@@ -22,6 +22,11 @@ class Deliberate(NamedTuple):
 
 
 DELIBERATE = [
+    # The key of the recorded confirmation belongs to one that has attested the desk's payments.
+    Deliberate("0.8", "Confirming a restore",
+               r"gateway POST /api/restore/confirm status: was 200, is \{'status': 422, "
+               r".*'gavel-error': 'key_reused'", oldest="0.6"),
+
     # A lot had the time of its bill's last payment, and now has that of its own.
     *(Deliberate("0.7", "Paid lots", change, oldest="0.4") for change in (
         r"gateway GET /api/settlement json\.winners\[\]\.lots\[\]\.settlement\.paid_at: "

@@ -93,7 +93,7 @@ def stop_and_restore(gavel: Installation, waits: bool,
     lost_steps()
     gavel.stop()
     shutil.rmtree(gavel.folder / "data")
-    gavel.run("restore", BACKUP, *["--wait"] * waits, settings=gavel.started_with)
+    gavel.run("restore", BACKUP, "--wait" if waits else "--no-wait", settings=gavel.started_with)
 
 
 class Recorder:

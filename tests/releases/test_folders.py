@@ -17,7 +17,7 @@ import time
 from pathlib import Path
 
 from deliberate_differences import accidental
-from recording.comparison import differences, lost_metrics, place_of
+from recording.comparison import Difference, differences, lost_metrics, place_of
 from recording.exchange import request, response_of, send
 from recording.folder import BACKUP, open_folder, read_json, recorded_releases
 from recording.installation import ADMIN
@@ -60,6 +60,7 @@ def with_certain_attempts(response):
 
 class Folder:
     archive: Path
+    later_s = 0  # between the recording and the time at which the test has opened the folder
 
     @classmethod
     def setUpClass(cls):
@@ -67,13 +68,17 @@ class Folder:
 
     def open(self, seconds_later, **settings):
         self.allow_fault(*ABSENT_RECEIVERS)
+        self.later_s = seconds_later
         setup = self.recording["setup"]
         return open_folder(EXECUTABLE, self.archive,
                            setup | {"settings": setup["settings"] | settings},
                            self.recording["time"] + seconds_later)
 
+    def accidental(self, found):
+        return accidental(self.archive.parent.name, found, self.later_s)
+
     def assert_no_differences(self, found):
-        lines = accidental(self.archive.parent.name, found)
+        lines = self.accidental(found)
         self.assertFalse(bool(lines), "\n" + "\n".join(lines))
 
     def replay(self, gavel, exchanges, is_new_write=False):
@@ -95,7 +100,7 @@ class Folder:
         while True:
             found = list(differences(recorded, response_of(send(gavel, sent)),
                                      place_of(sent), is_new_write))
-            lags = may_lag and accidental(self.archive.parent.name, found)
+            lags = may_lag and self.accidental(found)
             if not lags or time.monotonic() > deadline_s:
                 return found
             time.sleep(0.1)
@@ -165,17 +170,23 @@ class WithWebhooks:
         undelivered = self.recording["undelivered"]
         with self.open(7_200) as gavel, receivers(gavel, 204) as (working, repaired):
             gavel.start()
-            wait_for(lambda: len(messages_of(repaired)) >= len(undelivered), 60,
+            wait_for(lambda: messages_of(repaired).keys() >= undelivered.keys(), 60,
                      f"{len(undelivered)} messages arrive")
-            self.assertEqual(messages_of(repaired).keys(), undelivered.keys())
-            found = list(differences(parsed(undelivered), parsed(messages_of(repaired)), "message"))
-            self.assertLessEqual(messages_of(working).keys(), self.recording["delivered"].keys())
+            arrived = messages_of(repaired)
+            found = list(differences(parsed(undelivered),
+                                     parsed({name: arrived[name] for name in undelivered}),
+                                     "message"))
+            found += new_messages(arrived, undelivered)
+            before = messages_of(working)
+            found += new_messages(before, self.recording["delivered"])
 
             lot = self.recording["lots"]["plain"]
             closed = send(gavel, request("POST", f"/api/auctions/{lot}/close", None, ADMIN))
             self.assertEqual(closed.status, 200)
-            wait_for(lambda: messages_of(working).keys() - self.recording["delivered"].keys(), 30,
-                     "a new message has a new id")
+            known = self.recording["delivered"] | before
+            wait_for(lambda: any(name not in known and json.loads(body)["type"] == "auction.won"
+                                 for name, body in messages_of(working).items()),
+                     30, "a new message has a new id")
             key = base64.b64decode(WEBHOOK_SECRET.removeprefix("whsec_"))
             for message in working.messages + repaired.messages:
                 headers = message["headers"]
@@ -184,6 +195,11 @@ class WithWebhooks:
                 self.assertIn("v1," + base64.b64encode(signature).decode(),
                               headers["webhook-signature"].split())
         self.assert_no_differences(found)
+
+
+def new_messages(arrived, recorded):
+    return [Difference(f"webhook message {json.loads(body)['type']}", f"is new: {body}")
+            for name, body in arrived.items() if name not in recorded]
 
 
 def parsed(messages):
@@ -280,6 +296,8 @@ class WithBackups:
             shutil.rmtree(gavel.folder / "data")
             gavel.run("restore", BACKUP)
             gavel.start()
+            self.assertIs(send(gavel, request("GET", "/api/restore", None, ADMIN)).json["waiting"],
+                          True)
             self.assertEqual(gavel.call("GET", plain).json["auction"], bid.json["auction"])
             self.assertEqual(webhooks_of(gavel), webhooks)
             found = self.replay(gavel, proofs)

@@ -210,7 +210,7 @@ class OldFiles(Upgrade):
             data, old = gavel.folder / "data", gavel.folder / "old"
             data.rename(old)
             gavel.run("export", "old/auction.db", "log.jsonl")
-            gavel.run("import", "log.jsonl", "data/auction.db")
+            gavel.run("import", "--no-wait", "log.jsonl", "data/auction.db")
             gavel.start()
             added = gavel.call("POST", "/api/webhooks", {"url": "http://127.0.0.1:1/new"}, ADMIN)
             gavel.stop()

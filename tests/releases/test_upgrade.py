@@ -216,8 +216,11 @@ class Upgrade:
         self.assertIn("saved/before-upgrade-1", run(gavel, "backup", "saved"))
         self.assertNotIn("before-upgrade", run(gavel, "backup", "saved"))
 
-        run(restored, "restore", "saved/before-upgrade-1")
+        can_wait = "--wait" in run(restored, "restore", "--help")
+        run(restored, "restore", "saved/before-upgrade-1", *["--wait"] * can_wait)
         self.assertEqual(restored.start().auctions(), before)
+        if can_wait:
+            self.assertIs(restored.call("GET", "/api/sales").json["restore_waiting"], True)
         self.assertEqual(restored.call("GET", f"/api/images/{picture}").body, image_file(1))
         shutil.rmtree(self.folder / "saved/before-upgrade-1")
         run(gavel, "backup", "saved")
@@ -362,9 +365,25 @@ class From06(Upgrade, RaftTest):
 class From07(Upgrade, RaftTest):
     release = "0.7"
     new_fields = {}
+    tested_format = 36  # by `new_fields`, or by a test of a new effect
 
-    def test_a_newer_format_has_a_field_here_that_the_release_does_not_know(self):
-        self.assertEqual(bool(self.new_fields), format_of(EXECUTABLE) > format_of(self.previous))
+    def test_this_class_tests_the_newest_format(self):
+        self.assertEqual(format_of(EXECUTABLE), self.tested_format)
+
+    def test_a_superseded_cluster_continues_only_after_the_upgrade(self):
+        cluster, leader, old, post = self.cluster_with_an_old_follower()
+        lot = post("/auctions", name="Vase", starting_bid=1, duration_seconds=3600)["auction"]
+        token = {"Gavel-Cluster-Token": leader.process.environment["CLUSTER_TOKEN"]}
+        self.assert_answer(leader.call("PUT", "/settings/superseded", {"value": "1"}, token), 200)
+        confirmation = ("/restore/confirm", {"extend_seconds": 600})
+        self.assert_answer(post_as_house(leader, *confirmation), 503)
+        cluster.wait_equal_books()
+
+        upgrade(old.process)
+        wait_for(lambda: post_as_house(leader, *confirmation).status == 200, 30, "it continues")
+        after = post(f"/auctions/{lot['id']}/bid", bidder="ann", amount=5)["auction"]
+        self.assertAlmostEqual(after["closing_time"], lot["closing_time"] + 600, delta=1)
+        cluster.wait_equal_books()
 
 
 class SetupOfMachines(MachinesTest):

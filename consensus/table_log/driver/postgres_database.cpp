@@ -126,7 +126,10 @@ SELECT place FROM gavel.origin WHERE CASE
     WHEN place LIKE 'xid %' THEN place <> 'xid ' || xmin || '/' || 'gavel.entries'::regclass::oid
     WHEN has_function_privilege('pg_control_system()', 'EXECUTE') THEN place <> gavel.place()
     ELSE split_part(place, '/', 2) <> 'gavel.entries'::regclass::oid::text END)";
-constexpr const char* wait_origin_sql = "SELECT place FROM gavel.origin WHERE place = 'wait'";
+// The administrator has declined the wait, and has not also asked for it.
+constexpr const char* no_wait_origin_sql = R"(
+SELECT place FROM gavel.origin
+WHERE place = 'restored' AND NOT EXISTS (SELECT FROM gavel.origin WHERE place = 'wait'))";
 constexpr const char* outdated_origin_sql = R"(
 SELECT place FROM gavel.origin
 WHERE place NOT LIKE 'xid %' AND NOT has_function_privilege('pg_control_system()', 'EXECUTE'))";
@@ -264,7 +267,7 @@ void PostgresDatabase::mark_if_restored() {
         last.size() == 0 ? Position() : Position{last.number(0, 0), last.number(0, 1)};
     const Epoch epoch = end.epoch + 1;
     log_->run_script("DELETE FROM gavel.members");  // those that run join again
-    const bool waits = log_->run({{wait_origin_sql}}).front().size() > 0;
+    const bool waits = log_->run({{no_wait_origin_sql}}).front().size() == 0;
     insert(*log_, {end, epoch, {}, true}, {});
     insert(*log_, {{end.index + 1, epoch}, epoch, {Payload(mark_of_restore_(waits))}, false}, {});
     commit_with_origin();

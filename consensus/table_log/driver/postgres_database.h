@@ -20,7 +20,7 @@ class PostgresDatabase : public LogDatabase {
   public:
     // `url`: a connection string of libpq. If the tables were restored with the tools of
     // PostgreSQL, the first run() appends the record that `mark_of_restore` returns. Its argument
-    // is true if the administrator has inserted the row 'wait' into gavel.origin.
+    // is false if the administrator has inserted the row 'restored' into gavel.origin.
     explicit PostgresDatabase(std::string url,
                               std::function<std::string(bool)> mark_of_restore = {})
         : url_(std::move(url)), mark_of_restore_(std::move(mark_of_restore)) {}

@@ -13,8 +13,8 @@ void require_caught_up(const AuctionHouse& house) {
     if (missing != SubmitError::none) throw HTTPError(answer_for(missing));
 }
 
-Task<> submit_and_pause(AuctionHouse* house, Action action, std::optional<IdempotencyKey> key) {
-    const LogResult logged = co_await submit_command(*house, std::move(action), std::move(key));
+Task<> submit_and_pause(AuctionHouse* house, Action action) {
+    const LogResult logged = co_await submit_command(*house, std::move(action));
     if (!logged.outcome) throw HTTPError(answer_for(logged.error));
     co_await next_turn(house->scheduler());
 }

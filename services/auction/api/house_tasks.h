@@ -17,7 +17,7 @@ void require_caught_up(const AuctionHouse& house);
 
 // Like submit_command(), but throws a refusal as an HTTPError, and ends in a turn of the loop in
 // which the next command can be submitted.
-Task<> submit_and_pause(AuctionHouse* house, Action action, std::optional<IdempotencyKey> key = {});
+Task<> submit_and_pause(AuctionHouse* house, Action action);
 
 // The result of reading ledgers that may be in the archive. Its references are valid until the
 // coroutine suspends again.

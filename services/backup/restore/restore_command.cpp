@@ -63,7 +63,7 @@ void restore_installed_service(const RestoreOptions& options, const Settings& se
                                std::ostream& out) {
     const RestoreTarget target = settings.restore_target();
     require_unused_house(target);
-    const RestoreSource source(options, settings.off_site, true, target.data_dir);
+    const RestoreSource source(options, settings.off_site, target.data_dir);
     require_program({"systemctl", "stop", "gavel"});
     try {
         set_unused_house_aside(target, settings.backup_dir, out);
@@ -93,7 +93,7 @@ bool run_restore_command(const RestoreOptions& options, std::ostream& out) {
     if (options.is_off_site && target.has_log && target.database.empty()) {
         refuse_existing_database(target.node.log_path);  // before the questions and the download
     }
-    const RestoreSource source(options, settings.off_site, target.has_log, target.data_dir);
+    const RestoreSource source(options, settings.off_site, target.data_dir);
     out << restore_data_folder(source, target) << '\n';
     return false;
 }

@@ -7,7 +7,7 @@ namespace gavel {
 // The options that `gavel restore` and `gavel restore-volumes` have in common.
 struct RestoreOptions {
     std::string backup;  // a folder, an archive or "-"
-    bool waits = false;
+    bool waits = true;   // until an operator confirms the restore
     bool is_off_site = false;
     // Only for the off-site copy:
     bool lists = false;

@@ -17,8 +17,6 @@
 namespace gavel {
 namespace {
 
-constexpr std::chrono::seconds time_for_wait_question(30);
-
 void report_and_pause(const off_site::Error& error, int seconds) {
     std::cerr << error.what() << "\nTrying again in " << seconds << " seconds.\n";
     std::this_thread::sleep_for(std::chrono::seconds(seconds));
@@ -150,22 +148,6 @@ off_site::Snapshots open_with_sheet(OffSiteSettings& sheet) {
     }
 }
 
-bool operator_wants_wait() {
-    if (!terminal::is_attended()) return false;
-    std::cerr << "The backup may lack the last bids, payments and invoices. Gavel can wait until "
-                 "you have\n"
-                 "checked them: meanwhile no lot ends, guests cannot bid, and they get no mail.\n";
-    // A script of an earlier release, which asked nothing, may run in this terminal.
-    const auto answer =
-        terminal::agrees_within(time_for_wait_question, "Wait for your confirmation?");
-    if (answer) return *answer;
-    std::cerr << "Nobody answered, so the restored house will not wait. To make it wait, do not "
-                 "start it,\n"
-                 "and repeat the restore with --wait into an empty DATA_DIR "
-                 "(docs/operators/restore.md).\n";
-    return false;
-}
-
 // An interrupted restore from the off-site copy leaves personal records that no erasure would
 // reach.
 void remove_unless_restored(const std::string& fetched, const std::string& backup) {
@@ -180,7 +162,8 @@ void remove_unless_restored(const std::string& fetched, const std::string& backu
 }  // namespace
 
 RestoreSource::RestoreSource(const RestoreOptions& options, const OffSiteSettings& settings,
-                             bool restores_log, const std::string& parent) {
+                             const std::string& parent)
+    : waits_(options.waits) {
     if (options.is_off_site) {
         sheet_ = settings;
         const off_site::Snapshots listed = open_with_sheet(sheet_);
@@ -190,7 +173,6 @@ RestoreSource::RestoreSource(const RestoreOptions& options, const OffSiteSetting
         fetched_.emplace(parent + '/' + fetched_name);
         warnings_ = fetch_first_intact(repository, snapshots, folder());
     } else {
-        waits_ = options.waits || (restores_log && operator_wants_wait());
         opened_.emplace(options.backup, parent);
         remove_unless_restored(parent + '/' + fetched_name, options.backup);
     }

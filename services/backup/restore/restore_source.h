@@ -16,9 +16,8 @@ namespace gavel {
 // The backup that a command restores: a folder, an archive, or a snapshot of the off-site copy.
 class RestoreSource {
   public:
-    // Asks all questions, and unpacks or fetches the backup below the folder `parent`. Only a
-    // command that `restores_log` can make the house wait.
-    RestoreSource(const RestoreOptions& options, const OffSiteSettings& settings, bool restores_log,
+    // Asks all questions, and unpacks or fetches the backup below the folder `parent`.
+    RestoreSource(const RestoreOptions& options, const OffSiteSettings& settings,
                   const std::string& parent);
 
     const BackupChoice& choice() const { return choice_; }
@@ -33,7 +32,7 @@ class RestoreSource {
   private:
     const std::string& folder() const { return fetched_ ? fetched_->path() : opened_->folder(); }
 
-    bool waits_ = true;
+    const bool waits_;
     OffSiteSettings sheet_;
     std::int64_t newest_s_ = 0;  // the time of the newest snapshot in the repository
     std::optional<OpenedBackup> opened_;

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <chrono>
-#include <optional>
 #include <string>
 
 // Questions to the person who runs a command. They go to the standard error, and throw
@@ -16,7 +14,5 @@ bool is_attended();
 std::string ask(const std::string& question);
 // The same, but the terminal does not show what is typed.
 std::string ask_secret(const std::string& question);
-// An empty answer means yes. Shows a countdown, and returns nothing if no key has stopped it.
-std::optional<bool> agrees_within(std::chrono::seconds time, const std::string& question);
 
 }  // namespace gavel::terminal

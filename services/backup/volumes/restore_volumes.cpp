@@ -110,7 +110,7 @@ class VolumeRestoreRun {
         // The backup is unpacked or fetched in a draft, so that the next run removes it after an
         // interruption.
         const std::string last_draft = parts_.back().volume.draft();
-        const RestoreSource source(wanted, off_site_, options_.only.empty(), last_draft);
+        const RestoreSource source(wanted, off_site_, last_draft);
         choice_ = source.choice();
         if (options_.only.empty()) source.save_settings(last_draft);  // for the backup service
         std::string report;

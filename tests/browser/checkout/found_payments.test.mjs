@@ -58,7 +58,7 @@ test('orders and refunds after a restore', async (t) => {
   const earlierCalls = fake.calls.length;
   room.server = await GavelProcess.launch({
     environment: { ...fake.env, ACCESS: 'accounts', RATE_LIMIT_BURST: '1000' },
-    backup, restoreOptions: ['--wait'],
+    backup,
   });
   room.operator = await Account.join(room.server, room.server.makeSignInLink(), 'Olga');
   const found = async () => (await room.operator.request('GET', '/api/restore')).stripe;
@@ -92,7 +92,7 @@ test('orders and refunds after a restore', async (t) => {
     await room.api('POST', `invoices/${ann.number}/lines`, { kind: 'charge', amount: 5 });
     await eventually(() => room.api('POST', `invoices/${ann.number}/checkout`, {}), SLOW_MS);
     assert.deepEqual([pageOfAnn, pageOfBob].map((url) => fake.session(url).status), ['expired', 'open']);
-    await room.operator.request('POST', '/api/restore/confirm', {});
+    await room.operator.request('POST', '/api/restore/confirm', { desk_payments_entered: true });
     await eventually(() => assert.equal(fake.session(pageOfBob).status, 'expired'), SLOW_MS);
   });
 

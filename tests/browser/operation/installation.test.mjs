@@ -233,6 +233,7 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   const restored = await launch(file);
   const expected = await contentsOf(gavel);
   for (const sale of expected[1].sales) delete sale.takes_cards; // a backup has no key of Stripe
+  expected[1].restore_waiting = true;
   assert.deepEqual(await contentsOf(restored), expected);
   ({ page } = await organiser.join(laptop, restored.command('link', '--setup'), 'Organiser'));
   await organiser.press(page, 'Finish the restore');

@@ -27,7 +27,7 @@ test('a guest’s lot waits until the restore is confirmed, and then gets more t
   const lamp = await room.operator.createAuction(
     { sale_id: room.sale.id, name: 'Lamp', starting_bid: 10, increments: 10 });
   await room.api('POST', 'open', {});
-  await restore(room, ['--wait']);
+  await restore(room);
   const phone = await room.visit('Eve', 'bidder', `#/auctions/${lamp.id}`);
   await phone.shows('.restore-banner', 'restore the auction from a backup');
   await phone.shows('.sale', 'Paused', 'wait until the organisers reopen');
@@ -52,7 +52,7 @@ test('the checkout offers the page before it issues a document', async (t) => {
   const ann = await room.seat('Ann', '101');
   await room.api('POST', 'open', {});
   await room.api('POST', `invoices/${ann.number}/lines`, { kind: 'donation', amount: 50 });
-  await restore(room);
+  await restore(room, ['--no-wait']);
   const invoice = async () => (await room.api('GET', `invoices/${ann.number}`)).invoice;
   const bill = `#/operators/sales/${room.sale.id}/checkout?party=${ann.number}`;
   const otto = await room.visit('Otto', 'operator', bill.replace(/\?.*/, ''));
@@ -100,7 +100,7 @@ test('the checkout offers the page before it issues a document', async (t) => {
 // The server's side of these states is in tests/system/backups/test_two_servers.py.
 async function visitWith(t, members) {
   const room = await GalaRoom.open(t, browser(), 'en-GB');
-  await restore(room, ['--wait']);
+  await restore(room);
   const otto = await room.visit('Otto', 'operator', '#/operators');
   await otto.page.route(/api\/restore(\/list)?$/, async (route) => {
     const response = await route.fetch();
@@ -121,6 +121,16 @@ test('the page asks before a restore goes on without a newer copy', async (t) =>
   await otto.confirm('Go on without the newer copy');
   assert.equal((await sent).postDataJSON().without_newer_copy, true);
   await otto.shows('.restore', 'One step of the restore is left');
+});
+
+test('going on without a newer copy does not attest the desk’s payments', async (t) => {
+  const copy = { time: 1.8e9, entries: 50, snapshot: '442ab425' };
+  const otto = await visitWith(t, { waiting: false, confirmed: true, newer_copy: copy });
+  await otto.press('Go on without the newer copy');
+  const sent = otto.page.waitForRequest('**/api/restore/confirm');
+  await otto.confirm('Go on without the newer copy');
+  assert.deepEqual((await sent).postDataJSON(),
+    { without_newer_copy: true, desk_payments_entered: false });
 });
 
 test('a superseded server asks only whether it should continue', async (t) => {

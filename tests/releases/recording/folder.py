@@ -22,6 +22,10 @@ RELEASES = Path(__file__).resolve().parents[1]
 BACKUP = "backup"
 EXPORT = "export.jsonl"
 DUMP = "postgresql.dump"
+# A dump without this table is not recognised as restored.
+DECLINE_WAIT = """DO $$ BEGIN
+    IF to_regclass('gavel.origin') IS NOT NULL THEN INSERT INTO gavel.origin VALUES ('restored');
+    END IF; END $$"""
 
 
 def recorded_releases() -> list[Path]:
@@ -89,7 +93,8 @@ def installed(executable: str, setup: Mapping[str, Any]) -> Iterator[Installatio
 @contextlib.contextmanager
 def open_folder(executable: str, archive: Path, setup: Mapping[str, Any],
                 unix_s: float) -> Iterator[Installation]:
-    """Processes that have not started, with a copy of the data and a clock at this time."""
+    """Processes that have not started, with a copy of the data and a clock at this time. A backup,
+    an export or a dump lacks nothing, so its house does not wait."""
     with installed(executable, setup) as gavel:
         gavel.set_clock(unix_s)
         subprocess.run(["tar", "--extract", "--no-same-owner", "--directory", gavel.folder],
@@ -97,9 +102,11 @@ def open_folder(executable: str, archive: Path, setup: Mapping[str, Any],
         if (gavel.folder / DUMP).exists():
             subprocess.run([PROGRAMS / "pg_restore", "--exit-on-error", "--dbname",
                             gavel.environment["AUCTION_LOG"], gavel.folder / DUMP], check=True)
+            subprocess.run([PROGRAMS / "psql", "--no-psqlrc", "--quiet", "--command", DECLINE_WAIT,
+                            gavel.environment["AUCTION_LOG"]], check=True)
         elif (gavel.folder / EXPORT).exists():
             (gavel.folder / "data").mkdir()
-            gavel.run("import", EXPORT, "data/auction.db")
+            gavel.run("import", "--no-wait", EXPORT, "data/auction.db")
         elif not (gavel.folder / "data").exists():
-            gavel.run("restore", BACKUP)
+            gavel.run("restore", "--no-wait", BACKUP)
         yield gavel

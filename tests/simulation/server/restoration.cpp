@@ -329,8 +329,8 @@ class Restoration {
         expect(world_.stripe().writes() == stripe_writes_, "something was changed at Stripe");
         expect(receipts().empty(), "a gift receipt was issued");
 
-        const json confirmation{{"next_number", highest_number_ + 1},
-                                {"desk_payments_entered", false}};
+        // It does not attest the desk's payments, so check_saved_card() expects a refusal.
+        const json confirmation{{"next_number", highest_number_ + 1}};
         if (queue_.happens(0.5)) {
             world_.send(node_, {"POST", "/restore/confirm", json_text(confirmation)},
                         [](const ServiceResult&) {});

@@ -75,7 +75,7 @@ class EveryList(PagingTest):
         run_gavel("export", first.log_url, str(export))
         export.write_text(set_back(export.read_text(), (3, 2, 1), int(lot)))
         past = self.unstarted_platform(coordinators=1)
-        self.assertEqual(run_gavel("import", str(export), past.log_url).status, 0)
+        self.assertEqual(run_gavel("import", "--no-wait", str(export), past.log_url).status, 0)
         past.start()
         for _ in range(3):
             past.create()
@@ -94,7 +94,7 @@ class EveryList(PagingTest):
         self.charge(guests, 10)
         self.gavel.stop()
         shutil.rmtree(self.gavel.data_dir)
-        self.run_command("restore", str(self.folder / "saved"))
+        self.run_command("restore", "--no-wait", str(self.folder / "saved"))
         self.gavel.start()
         wait_for(lambda: self.ask("GET", "/cards/found")["state"] == "done", 40, "the search")
         self.ask("POST", "/cards/confirm_restore", {})

@@ -71,8 +71,8 @@ class Backups(DataFolderTest):
         self.assertEqual((ended.status, ended.stdout), (1, ""), ended)
         self.assertRegex(ended.stderr, f"^gavel: .*{said}.*\n$")
 
-    def restore(self, data: Path | str, name: str = "backup") -> Ended:
-        return run_gavel("restore", str(self.folder / name),
+    def restore(self, data: Path | str, name: str = "backup", *options: str) -> Ended:
+        return run_gavel("restore", str(self.folder / name), *options,
                          environment={"DATA_DIR": str(data)}, seconds=60)
 
     def files(self, name: str = "backup") -> dict[str, bytes]:
@@ -152,7 +152,7 @@ class Backups(DataFolderTest):
         auction = self.bid_often(gavel, 10)
         self.assert_done(self.backup(gavel), "^saved ")
         older = self.folder / "older"
-        self.assert_done(self.restore(older), "^restored ")
+        self.assert_done(self.restore(older, "backup", "--no-wait"), "^restored ")
         self.assert_answer(gavel.bid(auction, "ann", 100), 200)
         self.assert_done(self.backup(gavel), "^saved ")
         files = self.files()

@@ -33,8 +33,8 @@ class Drill(RaftTest):
     def restored(self) -> Platform:
         """The platform on another machine: another folder, other ports."""
         gavel = self.unstarted_platform(environment={"WEBHOOK_ALLOW_PRIVATE": "1"})
-        ended = run_gavel("restore", str(self.folder / "backup"), environment=gavel.environment,
-                          seconds=60)
+        ended = run_gavel("restore", "--no-wait", str(self.folder / "backup"),
+                          environment=gavel.environment, seconds=60)
         self.assertEqual((ended.status, ended.stderr), (0, ""), ended)
         return gavel.start()
 

@@ -5,21 +5,19 @@ from __future__ import annotations
 
 import hashlib
 import json
-import os
 import shutil
-import subprocess
 import time
 from pathlib import Path
 
 from harness.command import Ended, replayed, run_gavel
-from harness.gavel_process import EXECUTABLE, OPERATOR, SERVICES_HOST, Platform, free_port
+from harness.gavel_process import OPERATOR, SERVICES_HOST, Platform, free_port
 from harness.http_client import url_of
-from harness.program import extended, main
+from harness.program import main
 from harness.raft_test import RaftTest
 from harness.restic_repository import PASSWORD, ResticRepository
 from harness.system_test import SystemTest
 from harness.terminal import run_in_terminal
-from harness.waiting import limit_s, wait_for
+from harness.waiting import wait_for
 from test_postgres import PostgresTest
 from test_volumes import files_in
 
@@ -208,48 +206,20 @@ class Choice(RepositoryTest):
                         {"Snapshot to restore": late})
         self.assertEqual(replayed(chosen.log_url)["auctions"][-1]["name"], "old")
 
-    def test_a_folder_is_restored_with_the_wait_on_request_or_by_a_terminals_default(self) -> None:
+    def test_a_restore_waits_without_a_question_unless_no_wait_is_given(self) -> None:
         self.add_snapshot(self.platform(), "A")
-        for options, answer, waits in (((), None, False), (("--wait",), None, True),
-                                       ((), "", True), ((), "n", False)):
-            with self.subTest(options=options, answer=answer):
-                new, command = self.unstarted_platform(), ["restore", str(self.saved), *options]
-                if answer is None:
-                    self.assert_done(run_gavel(*command, environment=new.environment))
-                else:
-                    run_in_terminal(command, new.environment, {"[Y/n]": answer})
+        folder = str(self.saved)
+        for options, waits in (((folder,), True), ((folder, "--wait"), True),
+                               ((folder, "--no-wait"), False),
+                               (("--off-site", "--no-wait"), False)):
+            with self.subTest(options):
+                new = self.unstarted_platform()
+                shown = run_in_terminal(["restore", *options],
+                                        new.environment | self.repository.settings, {})
+                self.assertIs("gavel confirm-restore" in shown, waits, shown)
                 self.assertIs(is_waiting(new.start()), waits)
-
-    def test_a_script_in_the_background_of_a_terminal_is_not_asked(self) -> None:
-        self.add_snapshot(self.platform(), "A")
-        new = self.unstarted_platform()
-        keyboard, terminal = os.openpty()
-        self.addCleanup(os.close, keyboard)
-        self.addCleanup(os.close, terminal)
-        # timeout runs its command in a process group of its own.
-        script = f'timeout -s KILL {limit_s(20)} "$0" restore "$1" >/dev/null; exit $?'
-        subprocess.run(["setsid", "--ctty", "--wait", "sh", "-c", script, EXECUTABLE, self.saved],
-                       env={"PATH": os.environ["PATH"], **new.environment}, stdin=terminal,
-                       stderr=terminal, check=True)
-        self.assertIs(is_waiting(new.start()), False)
-
-    @extended
-    def test_the_question_ends_after_its_countdown_unless_a_key_stops_that(self) -> None:
-        self.add_snapshot(self.platform(), "A")
-        person, script = self.unstarted_platform(), self.unstarted_platform()
-        command = ["restore", str(self.saved)]
-
-        def answer_after_the_script() -> bytes:
-            # script(1) sends an end of input, which is not a key.
-            shown = run_in_terminal(command, script.environment, {"[Y/n]": lambda: b"\x04"})
-            self.assertRegex(shown, "(?s)no in 30 s.*no in 2[0-9] s.*repeat the restore with --wait"
-                                    ".*restored the backup")
-            return b"\x7fy\n"
-
-        shown = run_in_terminal(command, person.environment, {
-            "any key stops": lambda: b"n", "[Y/n] n": answer_after_the_script})
-        self.assertNotIn("Nobody answered", shown)
-        self.assertEqual([is_waiting(one.start()) for one in (person, script)], [True, False])
+                new.stop()
+        self.assert_refused(self.restore("--wait", "--no-wait"), "excludes", 2)
 
 
 class Volumes(RepositoryTest, RaftTest):
@@ -266,7 +236,7 @@ class Volumes(RepositoryTest, RaftTest):
                 run_gavel("restore-volumes", str(root), *options, environment=settings))
 
         self.assertIn("a restore takes", restore("--off-site", "--list"))
-        self.assertIn("The house waits", restore("--wait", "--replace"))
+        self.assertIn("The house waits", restore("--replace"))
         self.assertIn("the previous backup is in", restore("--off-site", "--replace"))
         self.assertEqual(list(root.rglob("backup.json")), [])
         raft.start().wait_equal_books()
@@ -292,6 +262,12 @@ class Postgres(RepositoryTest, PostgresTest):
         self.assert_done(self.restore(**new.environment))
         self.confirm_and_copy(new.start(), "B")
         self.assert_restores(["A", "B"])
+
+    def test_an_import_into_a_database_waits(self) -> None:
+        export, new = str(self.folder / "export"), self.unstarted_platform()
+        self.assert_done(run_gavel("export", self.platform().log_url, export))
+        self.assert_done(run_gavel("import", export, new.log_url))
+        self.assertIs(is_waiting(new.start()), True)
 
 
 if __name__ == "__main__":

@@ -48,17 +48,18 @@ class RecoveryTest(RestoreTest, InvoicesTest):
 class InvoiceNumbers(RecoveryTest):
     needs_log_file = False
 
-    def test_a_restore_names_its_last_invoice_number_and_warns_of_later_ones(self):
+    def test_a_restore_without_the_wait_names_its_last_invoice_number_and_warns(self):
         self.gavel = self.platform(environment=ACCOUNTS)
         for last in ("has no invoice number", "last invoice number of this state is 1"):
             self.back_up(self.gavel)
             self.paid_invoice()
-            self.assertRegex(self.command("restore", self.saved, on=self.unstarted_platform()),
-                             rf"\nwarning: .*{last}\. Later .*Numbers after a restore")
+            said = self.command("restore", "--no-wait", self.saved, on=self.unstarted_platform())
+            self.assertRegex(said, rf"\nwarning: .*{last}\. Later .*Numbers after a restore")
 
-    def test_an_import_warns_of_later_numbers(self):
+    def test_an_import_without_the_wait_warns_of_later_numbers(self):
         self.command("export", self.platform().log_url, self.folder / "export")
-        ended = run_gavel("import", str(self.folder / "export"), self.unstarted_platform().log_url)
+        ended = run_gavel("import", "--no-wait", str(self.folder / "export"),
+                          self.unstarted_platform().log_url)
         self.assertRegex(ended.stderr, "^warning: .*Later numbers .*Numbers after a restore")
 
 

@@ -52,7 +52,7 @@ class RestoreTest(SystemTest):
 
     def restored(self, **options):
         gavel = self.unstarted_platform(**options)
-        self.command("restore", self.saved, on=gavel)
+        self.command("restore", "--no-wait", self.saved, on=gavel)
         return gavel.start()
 
     def person(self, gavel, name):
@@ -421,7 +421,8 @@ class Generations(RestoreTest):
                 process.signal(signal.SIGSTOP)
             gavel.processes["auction_service"].stop()
             remove_databases(gavel, "auction.db", "images.db", "people.db")
-            self.command("restore", self.saved, on=gavel, SERVICE="auction_service")
+            self.command("restore", "--no-wait", self.saved, on=gavel,
+                         SERVICE="auction_service")
             gavel.processes["auction_service"].start()
             wait_for(lambda: is_ready(gavel.ports["auction_service"]), 20, "the log is open")
             sell(winner, bids)

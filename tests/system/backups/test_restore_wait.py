@@ -93,7 +93,7 @@ class WaitTest(MachinesTest, InvoicesTest):
         self.back_up()
         self.act(self.gavel, vase, "bid", self.bob, amount=210)
 
-        self.restore("--wait", **CLOCK["clock_at"](time.time() + 7200))
+        self.restore(**CLOCK["clock_at"](time.time() + 7200))
         self.ask("PUT", "/me/push", {"endpoint": phone.url, "keys": PHONE_KEYS}, 204,
                  self.ann.headers)
         self.act(self.gavel, lamp, "close")
@@ -130,7 +130,7 @@ class Backups(WaitTest):
         self.back_up()
         listing = self.folder / "saved/backup.json"
         before = listing.read_text()
-        self.restore("--wait", BACKUP_DIR=str(listing.parent))
+        self.restore(BACKUP_DIR=str(listing.parent))
         self.ask("POST", "/setup/backup", None, 204)
         wait_for(lambda: not self.ask("GET", "/setup")["backup"]["is_running"], 30,
                  "the schedule has handled the request")
@@ -147,16 +147,57 @@ class Lots(WaitTest):
     def test_separate_services_wait_too(self) -> None:
         self.check_lost_bids(separate=True)
 
+    def test_an_imported_log_ends_no_lot_until_the_confirmation(self) -> None:
+        self.begin()
+        vase = self.lot(self.gavel, "Vase", self.ann)
+        export = str(self.folder / "export")
+        self.assertEqual(run_gavel("export", self.gavel.log_url, export).status, 0)
+        self.gavel.stop()
+        shutil.rmtree(self.gavel.data_dir)
+        ended = run_gavel("import", export, self.gavel.log_url)
+        self.assertEqual(ended.status, 0, ended)
+        self.start_with(**CLOCK["clock_at"](time.time() + 7200))
+        self.wait_state(waiting=True)
+        self.assertEqual((self.status_of(vase), self.new_subjects()), ("OPEN", []))
+        self.assertIn("gavel confirm-restore", ended.stderr)
+        self.ask("POST", "/restore/confirm")
+        self.act(self.gavel, vase, "bid", self.bob, amount=500)
+
+    def test_a_house_without_accounts_is_confirmed_by_the_command(self) -> None:
+        def confirm(*options: str) -> str:
+            ended = run_gavel("confirm-restore", *options, environment=gavel.environment)
+            self.assertEqual(ended.status, 0, ended)
+            return ended.stdout
+
+        gavel = self.gavel = self.platform()
+        lot = gavel.create(duration_seconds=3600)
+        self.assertEqual(confirm(), "no restore is waiting for its confirmation\n")
+        for options, seconds, number in (((), 1800, 2001),
+                                         (("--extend", "2h", "--next-number", "9000"), 7200, 9000),
+                                         (("--extend", "0s"), 0, 11_001)):
+            [before] = gavel.auctions()
+            shutil.rmtree(self.folder / "saved", ignore_errors=True)
+            self.back_up()
+            self.restore()
+            self.assert_answer(gavel.bid(lot["id"], "ann", 60 + number), 409)
+            self.assertIn(f"is confirmed; the next document number is {number}", confirm(*options))
+            confirm(*options)  # changes nothing
+            after = gavel.bid(lot["id"], "ann", 60 + number).json["auction"]
+            self.assertAlmostEqual(after["closing_time"], before["closing_time"] + seconds, delta=1)
+        self.wait_state(desk_payments_entered=False)
+        confirm("--desk-payments-entered")
+        self.wait_state(desk_payments_entered=True)
+
     def test_without_accounts_every_port_refuses_until_one_audited_confirmation(self) -> None:
         gavel = self.gavel = self.platform(go_port=True, coordinators=1)
         lot = gavel.create(duration_seconds=3600)
         self.assert_has(self.ask("GET", "/restore"), waiting=False, confirmed=True,
                         backup_time=None)
         self.back_up()
-        self.restore("--wait")
+        self.restore()
         short = gavel.create(duration_seconds=1)
         self.back_up()
-        self.restore()  # the backup has the wait
+        self.restore("--no-wait")  # the backup has the wait
         wait_until(short["closing_time"])
         self.assertTrue(self.ask("GET", "/sales", headers={})["restore_waiting"])
         for action in ("bid", "close"):
@@ -187,7 +228,7 @@ class Lots(WaitTest):
         self.gavel = self.machine()
         lot = self.lot(self.gavel, "Vase", self.guest(self.gavel, ANN))
         self.back_up()
-        self.restore("--wait")
+        self.restore()
         self.act(self.gavel, lot, "close")
         machines: list[Platform] = [self.gavel, self.join(self.gavel), self.join(self.gavel)]
         wait_voters(machines)
@@ -206,8 +247,8 @@ class Documents(WaitTest):
         invoice = self.invoice(invoice_path(self.gala, guest))
         return [receipt["number"] for receipt in invoice.get("gift_receipts", [])]
 
-    def lose_documents(self, separate: bool) -> None:
-        """After the backup, Bob gets invoice 1 and receipt 1, and Ann's card is charged."""
+    def back_up_bills(self, separate: bool = False) -> None:
+        """Ann and Bob owe 395 each, and Ann has saved a card."""
         self.begin(separate, **self.enterContext(fake_stripe()))
         self.gala = self.sale(fees={})
         page = urlsplit(self.ask("POST", "/me/card", {}, headers=self.ann.headers)["url"])
@@ -219,6 +260,10 @@ class Documents(WaitTest):
             self.ask("POST", invoice_path(self.gala, guest) + "/lines",
                      {"kind": "donation", "amount": 395}, 200, guest.headers)
         self.back_up()
+
+    def lose_documents(self, separate: bool) -> None:
+        """After the backup, Bob gets invoice 1 and receipt 1, and Ann's card is charged."""
+        self.back_up_bills(separate)
         self.issue(invoice_path(self.gala, self.bob))
         self.pay(invoice_path(self.gala, self.bob), 395)
         self.ask("POST", f"/sales/{self.gala}/charges",
@@ -233,7 +278,7 @@ class Documents(WaitTest):
 
     def check_found_charge(self, separate: bool) -> None:
         self.lose_documents(separate)
-        self.restore("--wait")
+        self.restore()
         self.wait_found()
         issued = self.issue(invoice_path(self.gala, self.bob))
         self.assertEqual(issued["documents"][0]["number"], 2001)
@@ -242,7 +287,7 @@ class Documents(WaitTest):
         self.wait_state(public_url=NEW_URL, waiting_mails=1)
         self.assertEqual(self.new_subjects(), [])
 
-        self.ask("POST", "/restore/confirm", {"send_mails": True})
+        self.ask("POST", "/restore/confirm", {"send_mails": True, "desk_payments_entered": True})
         self.assertEqual(self.receipts(self.ann), ["G2001"])
         wait_for(lambda: len(self.new_subjects()) >= 2, 40, "the invoice and the receipt")
         self.wait_state(waiting_mails=0, held_receipts=0, desk_payments_entered=True)
@@ -253,6 +298,21 @@ class Documents(WaitTest):
     def test_a_found_charge_is_not_announced_again_and_its_receipt_gets_a_new_number(self) -> None:
         self.check_found_charge(separate=False)
 
+    def test_an_empty_confirmation_does_not_let_a_card_pay_what_the_desk_has_taken(self) -> None:
+        self.back_up_bills()
+        bill = invoice_path(self.gala, self.ann)
+        self.pay(bill, 395)
+        self.restore()
+        wait_for(lambda: self.ask("GET", "/cards/found")["state"] == "done", 40, "the search")
+        self.assert_has(self.ask("POST", "/restore/confirm", {}), waiting=False,
+                        desk_payments_entered=False)
+        charge = {"charges": [{"account": self.ann.number, "amount": 395}]}
+        self.assertIn("restore", self.ask("POST", f"/sales/{self.gala}/charges", charge,
+                                          409)["error"])
+        self.ask("POST", "/restore/confirm", {"desk_payments_entered": True})
+        self.ask("POST", f"/sales/{self.gala}/charges", charge, 202)
+        wait_for(lambda: self.receipts(self.ann), 30, "the card is charged")
+
     @extended
     def test_separate_services_do_the_same(self) -> None:
         self.check_found_charge(separate=True)
@@ -260,7 +320,7 @@ class Documents(WaitTest):
     @extended
     def test_without_the_wait_its_receipt_waits_for_the_numbers(self) -> None:
         self.lose_documents(separate=False)
-        self.restore()
+        self.restore("--no-wait")
         self.wait_found()
         wait_verdict(self.gavel, "degraded", "restore_waiting", "restore_unconfirmed")
         self.ask("PUT", "/invoice_numbers", {"last": 10})

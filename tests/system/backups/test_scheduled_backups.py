@@ -257,7 +257,8 @@ class Archive(BackupTest):
         run_backup(self.platform(), saved)
         made_s = datetime.fromisoformat(list_of(saved)["time"]).timestamp()
         wait_until(made_s + 2)
-        ended = run_gavel("restore", str(saved), environment={"DATA_DIR": str(restored)})
+        ended = run_gavel("restore", "--no-wait", str(saved),
+                          environment={"DATA_DIR": str(restored)})
         self.assertEqual(ended.status, 0, ended)
         self.assertEqual((restored / "alive").stat().st_mtime, made_s)
 

@@ -85,6 +85,34 @@ class TwoServers(OffSiteTest):
         wait_problem(old, "off_site_forked")
         wait_problem(new.start(), "off_site_forked")
 
+    def test_a_repeated_confirmation_of_a_superseded_server_is_one_command(self) -> None:
+        first = self.platform()
+        lot = first.create(duration_seconds=DAY_S)
+        saved = str(self.folder / "saved")
+        old = self.unstarted_platform(environment=self.repository.settings | QUICK)
+        for machine, command in ((first, ["backup"]), (old, ["restore", "--no-wait"])):
+            self.assertEqual(run_gavel(*command, saved, environment=machine.environment).status, 0)
+        first.stop()
+        wait_copied(old.start())
+        listed(old)
+        old.kill()
+        new = self.restore(self.unstarted_platform(environment=QUICK))
+        self.confirm(new)
+        wait_copied(new)
+        new.stop()
+        wait_problem(old.start(), "superseded")
+        refused = run_gavel("confirm-restore", environment=old.environment)
+        [before] = old.auctions()
+
+        answers = [old.call("POST", "/api/restore/confirm", {"extend_seconds": 600},
+                            {**OPERATOR, "Idempotency-Key": "continue"}) for _ in range(2)]
+        after = old.bid(lot["id"], "ann", 60).json["auction"]
+        self.assertAlmostEqual(after["closing_time"], before["closing_time"] + 600, delta=1)
+        self.assertEqual([(one.status, one.json["waiting"], one.headers.get("idempotent-replayed"))
+                          for one in answers], [(200, False, None), (200, False, "true")])
+        self.assertIs(restore_of(old)["numbers"]["confirmed"], False)
+        self.assertIn("restored on another server, so nothing was confirmed", refused.stderr)
+
     def test_a_move_reports_the_bids_that_it_would_drop(self) -> None:
         old = self.house()
         lot = old.create(duration_seconds=DAY_S)["id"]
@@ -97,6 +125,8 @@ class TwoServers(OffSiteTest):
         newer = listed(new)["newer_copy"]
         self.assertEqual(newer["entries"], old.log_index())
         self.assertIn(newer["snapshot"], {one[:8] for one in self.repository.ids()})
+        refused = run_gavel("confirm-restore", environment=new.environment)
+        self.assertIn("newer off-site copy, so nothing was confirmed", refused.stderr)
 
         self.confirm(new)
         wait_copied(new)

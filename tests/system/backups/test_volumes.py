@@ -83,6 +83,7 @@ class Restore(VolumesTest):
 
         self.assert_done(self.restore(), "to all services")
         self.start()
+        self.assert_answer(self.gavel.bid(before[0][0]["id"], "ann", 500), 409)
         self.raft.wait_voters()
         self.raft.nodes[1].kill()  # the others have copies of its files
         self.raft.wait_leader()
@@ -90,6 +91,9 @@ class Restore(VolumesTest):
         self.assertEqual(self.gavel.call("GET", f"/api/images/{picture}").body, image_file(1))
         self.assertEqual(
             self.gavel.call("GET", "/api/me", None, ann.headers).json["account"]["name"], "Ann")
+        self.assert_done(run_gavel("confirm-restore",
+                                   environment=self.gavel.processes["gateway"].environment),
+                         "the restore is confirmed")
         self.bid(500)
         self.back_up()
 
@@ -120,7 +124,8 @@ class Restore(VolumesTest):
             self.assert_does_not_start(node, "a restore has not finished")
         obstacle.unlink()
 
-        self.assert_done(self.restore("--replace", str(archive)), "the previous backup is in")
+        self.assert_done(self.restore("--replace", "--no-wait", str(archive)),
+                         "the previous backup is in")
         self.assertEqual(files_in(second.data_dir / "set-aside-1"), old_files)
         self.assertEqual(files_in(self.backups / "set-aside-1"), newer_backup)
         self.start()

@@ -229,7 +229,7 @@ class ReplacementDrill(MachinesTest):
         for backup in (*backups, self.folder / "shared"):
             restored = self.unstarted_machine()
             # Without the wait, each trial repeats the mails whose delivery its backup lacks.
-            self.run_command(restored, "restore", backup, "--wait")
+            self.run_command(restored, "restore", backup)
             self.check_all_is_at(restored.start())
             restored.stop()
 

@@ -5,16 +5,16 @@ from __future__ import annotations
 import contextlib
 import os
 import subprocess
-from typing import Callable, Mapping, Sequence
+from typing import Mapping, Sequence
 
 from .gavel_process import EXECUTABLE, clean_environment
 from .waiting import wait_for
 
 
 def run_in_terminal(arguments: Sequence[str], environment: Mapping[str, str],
-                    answers: Mapping[str, str | Callable[[], bytes]]) -> str:
-    """Types each answer and Enter once its question is shown, or the keys that a function returns.
-    The command must succeed. Returns all that the terminal has shown."""
+                    answers: Mapping[str, str]) -> str:
+    """Types each answer and Enter once its question is shown. The command must succeed.
+    Returns all that the terminal has shown."""
     keyboard, terminal = os.openpty()
     os.set_blocking(keyboard, False)
     shown = bytearray()
@@ -34,7 +34,7 @@ def run_in_terminal(arguments: Sequence[str], environment: Mapping[str, str],
             for question, answer in answers.items():
                 await_text(question)
                 assert question in screen(), screen()
-                os.write(keyboard, answer() if callable(answer) else f"{answer}\n".encode())
+                os.write(keyboard, f"{answer}\n".encode())
             wait_for(lambda: screen() and process.poll() is not None, 60, "the command ends")
             assert process.returncode == 0, screen()
             return screen()

@@ -51,7 +51,8 @@ class Options(CommandLineTest):
         whole = run_gavel("--help")
         self.assertEqual((whole.status, whole.stderr), (0, ""))
         for command in ("probe", "replay", "backup", "restore", "export", "import", "link", "extend",
-                        "verify", "demo", "token", "status", "restore-volumes", "rejoin"):
+                        "verify", "demo", "token", "status", "restore-volumes", "rejoin",
+                        "confirm-restore"):
             self.assertRegex(whole.stdout, rf"(?m)^ +{command}\b")
             for option in ("--help", "-h"):
                 ended = run_gavel(command, option)
@@ -110,7 +111,7 @@ class Options(CommandLineTest):
         log, copy = gavel.log_url, self.folder / "copy.db"
         exported = run_gavel("export", log, "-")
         self.assertRegex(exported.stderr, r"^\d+ entries\n$")
-        imported = run_gavel("import", "-", str(copy), stdin=exported.stdout)
+        imported = run_gavel("import", "--no-wait", "-", str(copy), stdin=exported.stdout)
         self.assertEqual(imported.stdout, exported.stderr)
         self.assertEqual(replayed(copy), replayed(log))
         self.assertIn("OK auction", run_gavel("verify", "-", stdin=proof).stdout)

@@ -79,14 +79,14 @@ class NoticesTest(SystemTest):
 
 
 class Numbers(NoticesTest):
-    def command(self, name):
-        ended = run_gavel(name, str(self.folder / "saved"), environment=self.gavel.environment)
+    def command(self, *words):
+        ended = run_gavel(*words, str(self.folder / "saved"), environment=self.gavel.environment)
         self.assertEqual(ended.status, 0, ended)
 
     def restore(self):
         self.gavel.stop()
         self.gavel = self.unstarted_platform(environment={"WEBHOOK_ALLOW_PRIVATE": "1"})
-        self.command("restore")
+        self.command("restore", "--no-wait")
         self.gavel.start()
 
     def test_notices_keep_their_numbers_whichever_webhooks_came_and_went(self):

@@ -21,7 +21,12 @@ class Restore(NoticesTest, PostgresTest):
     def tool(self, name, *arguments):
         subprocess.run([PROGRAMS / name, "--dbname", self.gavel.log_url, *arguments], check=True)
 
-    def test_each_restore_of_a_dump_gives_new_ids_and_tags(self):
+    def confirm(self):
+        """The house must be waiting."""
+        self.assert_answer(self.gavel.bid(self.gavel.create()["id"], "ann", 60), 409)
+        self.assert_answer(self.gavel.call("POST", "/api/restore/confirm", {}, OPERATOR), 200)
+
+    def test_each_restore_of_a_dump_waits_and_gives_new_ids_and_tags(self):
         gavel, messages = self.gavel, self.receiver.messages
         self.add_webhook("won")
         gavel.stop()
@@ -32,13 +37,15 @@ class Restore(NoticesTest, PostgresTest):
                 shutil.rmtree(gavel.data_dir)
                 self.tool("pg_restore", "--clean", self.folder / "dump")
             gavel.start()
+            if restores > 0:
+                self.confirm()
             tags.add(self.sell("ann"))
             wait_for(lambda: len(messages) > restores, 10, "the webhook has the win")
             [last] = gavel.notices(after=last["id"])
             gavel.stop()
         ids = {message["headers"]["webhook-id"] for message in messages}
         self.assertEqual((len(tags), len(ids), gavel.one.log().count(WARNING)), (3, 3, 2))
-        self.assertEqual(gavel.one.log().count("Numbers after a restore"), 2)
+        self.assertEqual(gavel.one.log().count("gavel confirm-restore"), 2)
 
     def test_the_statements_of_the_manual_begin_one_generation_that_waits(self):
         page = (ROOT / "docs/operators/restore.md").read_text()
@@ -48,19 +55,18 @@ class Restore(NoticesTest, PostgresTest):
         for _ in range(2):
             self.postgres.query(re.search("```sql(.*?)```", steps, re.S)[1], self.gavel.log_url)
         self.gavel.start()
-        self.assert_answer(self.gavel.bid(self.gavel.create()["id"], "ann", 60), 409)
-        self.assert_answer(self.gavel.call("POST", "/api/restore/confirm", {}, OPERATOR), 200)
+        self.confirm()
         for winner in ("bob", "cem"):
             self.gavel.restart()
             self.assertIn("_", self.sell(winner))
         self.assertEqual(self.gavel.one.log().count(WARNING), 1)
-        self.assertIn("Numbers after a restore", self.gavel.one.log())
 
     def test_another_row_begins_a_generation_without_the_wait(self):
         self.gavel.stop()
         self.postgres.query("INSERT INTO gavel.origin VALUES ('restored')", self.gavel.log_url)
         self.gavel.start()
         self.assertIn("_", self.sell("ann"))
+        self.assertIn("Numbers after a restore", self.gavel.one.log())
 
     def test_the_check_needs_no_superuser(self):
         self.postgres.query("CREATE ROLE plain LOGIN")
@@ -110,6 +116,7 @@ class WithoutSystemIdentifier(Restore):
         self.postgres.query("WITH dumped AS (DELETE FROM gavel.origin RETURNING place) "
                             "INSERT INTO gavel.origin SELECT * FROM dumped", self.gavel.log_url)
         self.gavel.start()
+        self.confirm()
         self.assertIn("_", self.sell("ann"))
         self.assertEqual(self.gavel.one.log().count(WARNING), 1)
 

@@ -139,7 +139,7 @@ class Pruning(ArchiveTest):
                         stdin="".join(part.read_text().splitlines(keepends=True)[:-2]))
         self.assertIn("the file ends too early", cut.stderr)
         self.assertEqual(list(imported.data_dir.iterdir()), [])
-        self.run_well("import", str(part), imported.log_url)
+        self.run_well("import", "--no-wait", str(part), imported.log_url)
         self.check_everything(imported.start(), self.ENDED)
         self.assertEqual(replayed(imported.log_url)["auctions"], self.auctions)
 
@@ -162,7 +162,7 @@ class Pruning(ArchiveTest):
         self.run_well("backup", self.saved)
         self.gavel.stop()
         data = str(self.gavel.folder / "restored")
-        self.run_well("restore", self.saved, DATA_DIR=data)
+        self.run_well("restore", "--no-wait", self.saved, DATA_DIR=data)
         restored = self.platform(data_dir=data)
         self.check_everything(restored, self.ENDED)
         self.assertEqual(replayed(restored.log_url)["auctions"], self.auctions)

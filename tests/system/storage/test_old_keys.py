@@ -58,11 +58,11 @@ class OldKeys(RaftTest):
         gavel.kill()
         check(gavel.start())
         gavel.stop()
-        run("restore", saved, DATA_DIR=restored)
+        run("restore", "--no-wait", saved, DATA_DIR=restored)
         check(self.platform(data_dir=restored))
         run("export", gavel.log_url, export)
         imported = self.unstarted_platform()
-        run("import", export, imported.log_url)
+        run("import", "--no-wait", export, imported.log_url)
         check(imported.start())
 
     def test_after_a_failover_at_a_node_that_got_them_with_a_snapshot(self):

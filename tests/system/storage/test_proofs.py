@@ -123,7 +123,7 @@ class Proofs(SystemTest):
         self.assertNotIn(f'"{sealed["id"]}"', public.read_text())
 
         copy = self.folder / "copy.db"
-        self.assertEqual(run_gavel("import", str(backup), str(copy)).stdout, exported)
+        self.assertEqual(run_gavel("import", "--no-wait", str(backup), str(copy)).stdout, exported)
         self.assertEqual(run_gavel("replay", str(copy)).stdout,
                          run_gavel("replay", log).stdout)
         self.assertEqual(run_gavel("import", str(backup), str(copy)).status, 1)
@@ -155,7 +155,7 @@ class Proofs(SystemTest):
         run_gavel("export", gavel.log_url, str(backup))
         path = self.write("past.jsonl", set_back(backup.read_text(), (2, 2, 1), int(auction["id"])))
         gavel = self.unstarted_platform()
-        imported = run_gavel("import", str(path), gavel.log_url)
+        imported = run_gavel("import", "--no-wait", str(path), gavel.log_url)
         self.assertEqual(imported.status, 0, imported)
         gavel.start()
         auction = gavel.auctions()[0]

@@ -81,7 +81,8 @@ class SignedReceipts(RaftTest):
         gavel.stop()
 
         restored = self.unstarted_platform(environment=ACCOUNTS)
-        self.assertEqual(run_gavel("restore", backup, environment=restored.environment).status, 0)
+        ended = run_gavel("restore", "--no-wait", backup, environment=restored.environment)
+        self.assertEqual(ended.status, 0, ended)
         restored.start()
         self.assertEqual(self.keys(restored), keys)
         status, said = self.verify(restored, lot, lost)

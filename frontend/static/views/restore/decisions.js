@@ -52,11 +52,13 @@ export class DeskStep {
   this.#later, this.#entered.root);
 
   /** @param {Api.Restore} restore */
-  draw({ waiting, confirmed, superseded, numbers, desk_payments_entered: isEntered }) {
+  draw({
+    waiting, confirmed, superseded, numbers, desk_payments_entered: isEntered, newer_copy: copy,
+  }) {
     this.root.hidden = superseded === true || (confirmed && isEntered);
     this.#later.hidden = waiting || numbers.confirmed;
     // If this step is all that is left, the page's button confirms it.
-    this.#entered.root.hidden = confirmed || isEntered;
+    this.#entered.root.hidden = (confirmed && copy === undefined) || isEntered;
   }
 
   /** @returns {Decision} */

@@ -32,9 +32,8 @@ FinishRestore read_restore_confirmation(const Fields& fields) {
         finish.extend_seconds = number_in(*seconds, 0, limits::max_extension_seconds);
     }
     if (const auto sends = fields.find("send_mails")) finish.sends_mails = sends->flag();
-    if (const auto are_entered = fields.find("desk_payments_entered")) {
-        finish.has_desk_payments = are_entered->flag();
-    }
+    const auto are_entered = fields.find("desk_payments_entered");
+    finish.has_desk_payments = are_entered && are_entered->flag();
     return finish;
 }
 
@@ -134,16 +133,17 @@ class RestoreHandler : public JSONRequestHandler {
         const FinishRestore finish = read_restore_confirmation(fields);
         const auto without_copy = fields.find("without_newer_copy");
         const bool passes_over = without_copy && without_copy->flag();
-        const AuctionBook& book = house_.live().book();
-        const bool continues_here = is_superseded(book);
-        if (continues_here || passes_over) {
-            require_caught_up(house_);
-            require(AccessMode::accounts, Right::operate, caller_of(request), Relation::nobody);
+        if (is_superseded(house_.live().book()) && house_.rules_version() < Command::rules_of_0_8) {
+            co_return answer_for(SubmitError::old_node);
         }
-        if (passes_over) co_await pass_over_newer_copy();
-        if (continues_here) {
-            co_await continue_here(finish.extend_seconds);
-            co_return state();
+        if (passes_over) {
+            require_caught_up(house_);
+            const CallingAccount caller = caller_of(request);
+            require(AccessMode::accounts, Right::operate, caller, Relation::nobody);
+            // A repeated request must not pass over a copy that has appeared since the first one.
+            const LogResult first = co_await submitter_.find_outcome(request, caller, finish);
+            if (first.error != SubmitError::none) co_return answer_for(first.error);
+            if (!first.outcome) co_await pass_over_newer_copy();
         }
         const Render render = render_accepted([this](const Outcome&) { return state(); });
         co_return co_await submitter_.submit(request, finish, render);
@@ -157,21 +157,6 @@ class RestoreHandler : public JSONRequestHandler {
         repository.passed_over_s = newer->time_s;
         SetSetting change{RepositoryState::setting, repository.text_for(book)};
         co_await submit_and_pause(&house_, std::move(change));
-    }
-
-    // This server has lost nothing, so it skips no numbers and drops no mails. The lots get their
-    // time first, because overdue ones end as soon as the wait is over. The extension has the start
-    // of the wait as its key, so a repeated or simultaneous confirmation adds no more time.
-    Task<> continue_here(std::optional<std::int64_t> chosen_seconds) {
-        const AuctionBook& book = house_.live().book();
-        if (!is_superseded(book)) co_return;
-        const ExtendAuctions extension{
-            chosen_seconds.value_or(running_lots(book, house_.clock().now_us()).proposed_seconds)};
-        const IdempotencyKey key{superseded_setting,
-                                 book.settings().all().at(superseded_setting).value};
-        if (extension.seconds != 0) co_await submit_and_pause(&house_, extension, key);
-        SetSetting end_of_wait{superseded_setting, ""};
-        co_await submit_and_pause(&house_, std::move(end_of_wait));
     }
 
     AuctionHouse& house_;

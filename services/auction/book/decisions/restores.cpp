@@ -130,6 +130,13 @@ Outcome AuctionBook::decide(const BeginGeneration& generation, const Command& co
 // follow_ledgers() then issues the held receipts. Their mails belong to this entry, so they are
 // never dropped.
 Outcome AuctionBook::decide(const FinishRestore& finish, const Command& command) {
+    if (is_superseded(*this) && command.rules_version >= Command::rules_of_0_8) {
+        // This server has lost nothing, so it skips no numbers and drops no mails.
+        const std::int64_t seconds =
+            finish.extend_seconds.value_or(running_lots(*this, time_us_).proposed_seconds);
+        settings_.apply(SetSetting{superseded_setting, ""}, last_index_);
+        return seconds == 0 ? Outcome() : decide(ExtendAuctions{seconds}, command);
+    }
     if (finish.has_desk_payments) billing_.cards().awaits_desk_payments = false;
     if (!restore_.is_unconfirmed) return {};
     if (finish.last_number || restore_.awaits_numbers) {
