@@ -24,6 +24,7 @@ run_packages=(restic:restic)  # for the off-site copy; Gavel runs without it unt
 packaging_packages=(git:git dh:debhelper help2man:help2man)
 test_packages=("${build_packages[@]}" "${packaging_packages[@]}" doctest-dev
     restic  # the package under test depends on Debian's
+    openssh-sftp-server  # an off-site copy at an sftp: address
     ip:iproute2 mount:mount jq:jq python3-jsonschema python3-aiosmtpd curl:curl
     systemctl:systemd libfaketime openssl:openssl python3-icalendar zbarimg:zbar-tools)
 browser_packages=(node:nodejs npm:npm chromium-headless-shell:chromium-headless-shell)

@@ -57,8 +57,10 @@ const std::vector<Explanation>& explanations() {
          false},
         {"no_repository",
          "there is no repository at this address; check BACKUP_REPOSITORY",
-         {"repository does not exist", "bucket does not exist", "config: no such file",
-          "config file: stat: the specified key does not exist", "<config/> does not exist"}},
+         {"does not exist", "no such file"},
+         true,
+         {"repository does not exist", "bucket does not exist",
+          "config: ", "config file: ", "<config/>"}},
         // These need proof, because a restore then takes a snapshot with fewer bids. restic 0.14
         // has the same words for a truncated file and a broken download, so those are no proof.
         {"damaged",

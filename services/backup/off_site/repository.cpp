@@ -147,7 +147,10 @@ Snapshot Repository::copy(const Copy& wanted, const std::stop_token& cancelled) 
     const BackupFolder folder(std::filesystem::canonical(wanted.folder));
     const Backup backup = complete_backup_in(folder);
     const bool was_open = std::exchange(is_open_, false);
-    if (!was_open) open(listing_without_lock(), wanted.may_create, cancelled);
+    if (!was_open) {
+        restic_.repair_cache(cancelled);
+        open(listing_without_lock(), wanted.may_create, cancelled);
+    }
     refuse_other_house(backup.log_id);
     if (known_.empty()) remove_names_from_key_files(restic_, cancelled);
 
@@ -164,7 +167,8 @@ Snapshot Repository::copy(const Copy& wanted, const std::stop_token& cancelled) 
     try {
         snapshot.id = upload(upload_of(folder, backup), snapshot, cancelled);
     } catch (const Error& error) {
-        // Another machine may have led meanwhile, and forgotten the parent.
+        // Another machine may have led meanwhile, and forgotten the parent. Or its cached copy is
+        // spoiled.
         const bool may_lack_parent = error.cause() == "other" || error.cause() == "damaged";
         if (!was_open || !may_lack_parent || cancelled.stop_requested()) throw;
         return copy(wanted, cancelled);

@@ -9,9 +9,11 @@
 #include <filesystem>
 #include <fstream>
 #include <functional>
+#include <sstream>
 #include <string_view>
 #include <utility>
 
+#include "common/base/crypto.h"
 #include "common/programs/programs.h"
 #include "common/storage/files.h"
 #include "services/backup/diagnosis.h"
@@ -167,9 +169,39 @@ std::string with_absolute_path(const std::string& repository) {
 Restic::Restic(OffSiteSettings settings, std::string work_folder)
     : settings_(std::move(settings)), work_folder_(std::move(work_folder)) {}
 
+Restic::Output Restic::run(const Call& call, const std::stop_token& cancelled) {
+    try {
+        Output output = run_unlocking(call, cancelled);
+        if (output.unread.empty() || call.arguments.front() == "backup") return output;
+        if (!repair_cache(cancelled)) return output;
+    } catch (const Error&) {
+        if (!repair_cache(cancelled)) throw;
+    }
+    return run_unlocking(call, cancelled);
+}
+
+// A cached file is named after the SHA-256 of its content. The intact ones stay, because another
+// run may be reading them, and the storage may charge for each download.
+bool Restic::repair_cache(const std::stop_token& cancelled) const {
+    if (work_folder_.empty()) return false;
+    bool has_deleted = false;
+    std::error_code ignored;
+    std::filesystem::recursive_directory_iterator file(cache_folder(), ignored);
+    for (; file != std::filesystem::recursive_directory_iterator(); file.increment(ignored)) {
+        if (cancelled.stop_requested()) return false;
+        const std::string name = file->path().filename();
+        if (!digest_from_hex(name) || !file->is_regular_file(ignored)) continue;
+        std::ostringstream content;
+        content << std::ifstream(file->path(), std::ios::binary).rdbuf();
+        if (sha256_text(content.view()) == name) continue;
+        has_deleted = std::filesystem::remove(file->path(), ignored) || has_deleted;
+    }
+    return has_deleted;
+}
+
 // For restic, a lock is stale if its process on this host has ended, or if it has not been renewed
 // for 30 minutes. No other lock is removed, because a copy during a prune could lose its data.
-Restic::Output Restic::run(const Call& call, const std::stop_token& cancelled) {
+Restic::Output Restic::run_unlocking(const Call& call, const std::stop_token& cancelled) {
     try {
         return run_once(call, cancelled);
     } catch (const Error& error) {
@@ -201,7 +233,7 @@ Restic::Output Restic::run_once(const Call& call, const std::stop_token& cancell
         // Beside a running server, restic leaves the other cores to the bids.
         supervision.environment.emplace_back("GOMAXPROCS=1");
         supervision.environment.push_back("TMPDIR=" + work_folder_);
-        supervision.environment.push_back("RESTIC_CACHE_DIR=" + work_folder_ + "/cache");
+        supervision.environment.push_back("RESTIC_CACHE_DIR=" + cache_folder());
     }
     ProgramResult result = run_supervised(std::move(arguments), supervision, cancelled);
     cpu_us_ += result.cpu_us;

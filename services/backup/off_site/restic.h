@@ -31,14 +31,21 @@ class Restic {
     // `work_folder` takes the cache and temporary files. "" is enough for calls that only read.
     Restic(OffSiteSettings settings, std::string work_folder);
 
-    // Blocks. If the repository is locked, removes the stale locks and tries again. Throws Error.
+    // Blocks. Tries again after it has removed stale locks, or spoiled files of the cache. It does
+    // not repeat a backup that has made a snapshot. Throws Error.
     Output run(const Call& call, const std::stop_token& cancelled);
+
+    // Deletes the files of the cache that have the wrong content, as after a power cut. restic 0.14
+    // would use them for ever, and report them as damage of the repository. True if there were any.
+    bool repair_cache(const std::stop_token& cancelled) const;
 
     const OffSiteSettings& settings() const { return settings_; }
     // The CPU time of all runs so far.
     std::int64_t cpu_us() const { return cpu_us_; }
 
   private:
+    std::string cache_folder() const { return work_folder_ + "/cache"; }
+    Output run_unlocking(const Call& call, const std::stop_token& cancelled);
     Output run_once(const Call& call, const std::stop_token& cancelled);
 
     OffSiteSettings settings_;

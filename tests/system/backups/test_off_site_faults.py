@@ -14,6 +14,7 @@ import shutil
 import signal
 import threading
 import time
+import unittest
 from pathlib import Path
 from typing import Callable
 
@@ -30,7 +31,16 @@ from test_off_site_restore import DAY_S, RepositoryTest
 
 SECRETS = (PASSWORD, ACCESS_KEY_ID, SECRET_ACCESS_KEY)
 PR_SET_CHILD_SUBREAPER = 36
+SFTP_SERVER = Path("/usr/lib/openssh/sftp-server")
 CLEANED = "the clean-up of the off-site copy has succeeded"
+
+
+def first_half(content: bytes) -> bytes:
+    return content[:len(content) // 2]
+
+
+def zeros(content: bytes) -> bytes:
+    return bytes(len(content))
 
 
 class FaultsTest(RepositoryTest):
@@ -126,6 +136,58 @@ class InFolder(FaultsTest):
         self.repository.add_lock(age_s=31 * 60)
         self.copy(gavel, "A")
         self.assertEqual(self.repository.ids("locks"), set())
+
+    def spoil_cache(self, gavel: Platform, kind: str, spoil: Callable[[bytes], bytes]) -> None:
+        files = list(gavel.data_dir.glob(f"off-site/cache/*/{kind}/*/*"))
+        self.assertTrue(files)
+        for file in files:
+            file.write_bytes(spoil(file.read_bytes()))
+
+    def test_spoiled_files_of_the_cache_do_not_stop_the_copy(self) -> None:
+        gavel = self.house()
+        lots = ["first"]
+        self.copy(gavel, "first")
+        for restarts in (False, True):
+            for kind, spoil in (("index", first_half), ("snapshots", first_half), ("data", zeros)):
+                if restarts:
+                    gavel.stop()
+                self.spoil_cache(gavel, kind, spoil)
+                gavel.start()
+                lots.append(f"{kind} {restarts}")
+                self.copy(gavel, lots[-1])
+        self.assertNotIn("has failed", gavel.one.log())
+        self.assert_restores(lots)
+
+    def test_a_spoiled_cache_fails_neither_the_clean_up_nor_the_trial_restore(self) -> None:
+        gavel = self.house()
+        self.copy(gavel, "A")
+        gavel.stop()
+        record = gavel.data_dir / "off-site.json"
+        record.write_text(json.dumps(json.loads(record.read_text()) | dict.fromkeys(
+            ("cleaned_at", "tried_at"), int(time.time()) - 8 * DAY_S)))
+        # Spoils the cache before each listing and each prune, but not a second time for a retry.
+        gavel.one.environment["PATH"] = self.wrap_restic(
+            'case $1 in prune) kind=index;; snapshots) kind=snapshots;; *) kind=none;; esac\n'
+            '[ "$(tail -2 "$0.calls" | grep -c " $1 ")" = 2 ] && kind=none\n'
+            'find "$RESTIC_CACHE_DIR" -path "*/$kind/*" -type f -exec truncate -s 100 {} +\n'
+            'exec "$restic" "$@"')
+        gavel.start()
+        for chore in ("clean-up", "trial restore"):
+            wait_for(lambda: f"the {chore} of the off-site copy has" in gavel.one.log(), 60,
+                     f"the {chore} ends")
+            self.assertNotIn("has failed", gavel.one.log())
+
+    @unittest.skipUnless(SFTP_SERVER.exists(), "the package openssh-sftp-server is not installed")
+    def test_the_first_copy_creates_a_repository_at_an_sftp_address(self) -> None:
+        ssh = self.folder / "ssh"  # connects restic to a server on this machine
+        ssh.write_text(f"#!/bin/sh\nexec {SFTP_SERVER}\n")
+        ssh.chmod(0o755)
+        shutil.rmtree(self.place)
+        settings = {"BACKUP_REPOSITORY": f"sftp:localhost:{self.place}",
+                    "PATH": f"{self.folder}:{os.environ['PATH']}"}
+        self.assert_refused(self.restore(**settings), "there is no repository at this address")
+        self.copy(self.house(**settings), "A")
+        self.assert_restores(["A"])
 
     def test_a_clock_that_has_jumped_ahead_removes_no_snapshot_even_after_a_restart(self) -> None:
         gavel = self.platform()
