@@ -10,6 +10,7 @@
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
 #include "common/logging/logging.h"
+#include "services/contract/limits.h"
 #include "services/contract/mail_texts.h"
 #include "services/gateway/backend/bidding_detour.h"
 #include "services/gateway/route_table.h"
@@ -24,6 +25,8 @@ namespace {
 constexpr std::int64_t shutdown_check_ms = 20;
 constexpr int handover_checks = 100;  // two seconds
 constexpr int shutdown_checks = 150;  // three seconds, then the remaining connections are closed
+// The gateways hold their rows for the audit log back, and may be stopped later than its service.
+constexpr std::int64_t last_audit_rows_ms = limits::audit_delay_ms + 250;
 
 void make_data_dir(Host& host, const std::string& path) {
     try {
@@ -371,25 +374,22 @@ Task<> Process::stop() {
         !is_restarting_ && auction_node_ && auction_node_->hand_over_leadership();
     const Condition has_handed_over = [this] { return auction_node_->has_handed_over(); };
     if (hands_over) co_await wait_until(has_handed_over, handover_checks);
+    if (settings_.service == Service::accounts) co_await pause_ms(loop_, last_audit_rows_ms);
     for (const auto& server : servers_) server->shut_down();
     if (auctions_in_memory_) auctions_in_memory_->shut_down();
     if (auction_node_) auction_node_->shut_down();
-    const Condition has_no_connections = [this] { return connection_count() == 0; };
-    co_await wait_until(has_no_connections, shutdown_checks);
+    const Condition has_finished = [this] {
+        const bool has_stored_audit = !gateway_ || gateway_->flush_audit_rows();
+        return has_stored_audit && connection_count() == 0;
+    };
+    co_await wait_until(has_finished, shutdown_checks);
     on_end_(0);
 }
 
 void Process::shut_down_for_restart() {
-    tasks_.add(stop_for_restart());
-}
-
-Task<> Process::stop_for_restart() {
     service_logger("gavel")->info("starting again with the new settings from the page Setup");
-    for (const auto& server : servers_) server->shut_down();
     is_restarting_ = true;
-    const Condition has_stored_audit = [this] { return !gateway_ || gateway_->flush_audit_rows(); };
-    co_await wait_until(has_stored_audit, handover_checks);
-    if (!stopping_) shut_down();
+    shut_down();
 }
 
 void Process::when_open(Runnable then) {

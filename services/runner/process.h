@@ -62,9 +62,9 @@ class Process {
     // Calls `then` once a log in a database is open; at once with any other log. A Raft node does
     // not wait for its cluster, whose other nodes may be started after it.
     void when_open(Runnable then);
-    // Answers pending requests, then ends. A second call ends at once.
+    // Answers pending requests, stores their audit rows, and ends. A second call ends at once.
     void shut_down();
-    // The same, after the audit log has the request that has changed the settings.
+    // The same, but a leader does not hand over. REQUIRES: !is_stopping()
     void shut_down_for_restart();
     bool is_stopping() const { return stopping_; }
     // The first error that ends the process, if there is one.
@@ -107,7 +107,6 @@ class Process {
     void append_to(MetricsPage& page) const;
     std::size_t connection_count() const;
     Task<> stop();
-    Task<> stop_for_restart();
     Task<> wait_for_database(Runnable then);
     using Condition = std::function<bool()>;
     // Ends once the condition holds, or after this many checks.

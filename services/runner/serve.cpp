@@ -118,8 +118,8 @@ int serve(const Environment& environment, bool is_at_terminal, bool& has_started
         LinuxHost host(tls);
         std::optional<Process> process;
         const Signals signals(host.event_loop(), [&] {
-            restarts = false;
-            process->shut_down();
+            // During a restart the process is already stopping, and must not be cut short.
+            if (!std::exchange(restarts, false)) process->shut_down();
         });
         write_logs_regularly();
         const Task<> returning_memory = return_free_memory_regularly(&host.event_loop());

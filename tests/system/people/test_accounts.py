@@ -3,12 +3,14 @@
 
 from __future__ import annotations
 
-from typing import Any, Mapping
+import signal
+from typing import Any, Callable, Mapping
 
 from harness.accounts import (ACCOUNTS, cards, change, internal_ports, people, public_ports,
                               sign_in, with_token, write)
 from harness.command import verified
-from harness.gavel_process import OPERATOR, PORT_VARIABLES, SERVICES_HOST, Platform, free_port
+from harness.gavel_process import (HANGS_AFTER_S, OPERATOR, PORT_VARIABLES, SERVICES_HOST,
+                                   Platform, free_port)
 from harness.http_client import Answer, call, is_ready
 from harness.program import main
 from harness.system_test import SystemTest
@@ -246,6 +248,38 @@ class WholeLinks(AccountsTest):
                 self.assert_answer(self.gavel.call("POST", "/api/sign_in/check", link), 204)
                 self.assert_answer(self.gavel.call("POST", "/api/sign_in", link), 201)
                 self.assert_answer(self.gavel.call("POST", "/api/sign_in/check", link), 410)
+
+
+class OrderlyStop(AccountsTest):
+    def assert_audited(self, gavel: Platform, stop: Callable[[], object]) -> None:
+        [ann] = people(gavel, 1)
+        change(gavel, ann, state="suspended")
+        stop()
+        gavel.stop()
+        gavel.start()
+        rows = gavel.call("GET", "/api/audit", None, OPERATOR).json["rows"]
+        self.assertEqual([row["count"] for row in rows if row["action"] == "PATCH" and
+                          row["target"] == f"/api/accounts/{ann.number}"], [1])
+
+    def test_one_process_stores_the_audit_row_of_the_last_change(self) -> None:
+        gavel = self.platform(environment=ACCOUNTS)
+        self.assert_audited(gavel, gavel.one.stop)
+
+    def test_separate_services_store_it_in_whichever_order_they_stop(self) -> None:
+        gavel = self.platform(separate=True, environment=ACCOUNTS)
+
+        def stop_together() -> None:
+            both = [gavel.processes[name] for name in ("accounts_service", "gateway")]
+            for process in both:
+                process.signal(signal.SIGTERM)
+            for process in both:
+                self.assertEqual(process.wait(HANGS_AFTER_S), 0)
+
+        for order, stop in (("gateway first", gavel.processes["gateway"].stop),
+                            ("accounts first", gavel.processes["accounts_service"].stop),
+                            ("together", stop_together)):
+            with self.subTest(order):
+                self.assert_audited(gavel, stop)
 
 
 class OpenMode(AccountsTest):
