@@ -1,6 +1,8 @@
 // Requests that read data. All throw a RequestError.
 
-import { HISTORY_EXPORT_PAGE, PEOPLE_A_REQUEST, REQUEST_TIMEOUT_MS } from '../limits.js';
+import {
+  AUCTIONS_PER_PAGE, HISTORY_EXPORT_PAGE, PEOPLE_A_REQUEST, REQUEST_TIMEOUT_MS,
+} from '../limits.js';
 import { read, readTagged, unexpectedAnswer } from './requests.js';
 import { winnersIn } from '../state/settlement.js';
 import { auctionPath, salePath } from './writes.js';
@@ -51,6 +53,18 @@ export async function readAuctions({
   const answer = await read(`api/auctions?${query}`, LONG_TIMEOUT);
   expect(answer.auctions, 'object');
   return { auctions: answer.auctions, next: answer.next ?? null };
+}
+
+// Returns all auctions of a sale, in the order of its catalogue.
+export async function readLotsOf(saleId) {
+  const lots = [];
+  let after = null;
+  do {
+    const page = await readAuctions({ saleId, after, limit: AUCTIONS_PER_PAGE });
+    lots.push(...page.auctions);
+    after = page.next;
+  } while (after !== null);
+  return lots;
 }
 
 // Returns { events, next }, oldest first. Each event has its id and its position `seq`, and a bid

@@ -32,6 +32,7 @@ declare module '*/reads.js' {
   }
   function readAuctions(query: LotFilter & { after?: string | null; limit: number }):
     Promise<{ auctions: Api.Auction[]; next: string | null }>;
+  function readLotsOf(saleId: string): Promise<Api.Auction[]>;
   function readTaggedAuction(id: string): Promise<{ auction: AuctionWithBids; tag: string | null }>;
   function readLeanAuction(id: string): Promise<Api.Auction>;
   function readSale(id: string): Promise<With<Api.Sale, 'terms'>>;

@@ -10,15 +10,17 @@ import { Account } from './account.mjs';
 export class GalaRoom {
   #browser;
   #locale;
+  #timezoneId;
   #pages = [];
   texts = {};
 
   static async open(t, browser, locale, environment = {}, {
-    movableClock = false, texts = textsOf(locale.slice(0, 2)),
+    movableClock = false, texts = textsOf(locale.slice(0, 2)), timezoneId,
   } = {}) {
     const room = new GalaRoom();
     room.#browser = browser;
     room.#locale = locale;
+    room.#timezoneId = timezoneId;
     room.texts = texts;
     room.server = await GavelProcess.launch({
       environment: { ACCESS: 'accounts', RATE_LIMIT_BURST: '1000', ...environment }, movableClock,
@@ -71,7 +73,9 @@ export class GalaRoom {
     // The card page returns to the default of PUBLIC_URL.
     const url = this.server.dashboardUrl.replace('127.0.0.1', 'localhost');
     const dashboard = await DashboardPage.open(this.#browser, url + hash, {
-      contextOptions: { viewport: LAPTOP, reducedMotion: 'reduce', locale: this.#locale },
+      contextOptions: {
+        viewport: LAPTOP, reducedMotion: 'reduce', locale: this.#locale, timezoneId: this.#timezoneId,
+      },
       beforeLoad: async (page) => {
         await page.addInitScript(() => { window.print = () => {}; });
         if (link) await page.request.post(`${url}api/sign_in`, { data: { link, name } });

@@ -1,7 +1,7 @@
 // Price and time on the page of a lot.
 
 import {
-  formatPrice, formatRemaining, formatSpan, formatTime, formatWhole,
+  formatEventTime, formatPrice, formatRemaining, formatSpan, formatTime, formatWhole,
 } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { EXTENDED_SHOWN_SECONDS, SOON_SECONDS, TEXT_SHOWN } from '../../limits.js';
@@ -97,6 +97,14 @@ function resultOf(auction) {
 
 export function countOfBids(count) {
   return texts.lot.bids({ count });
+}
+
+// The day and time of the end, by the clock of this device. A pause moves the end by an unknown
+// time. The bid form says when a lot opens.
+export function endWords(auction) {
+  const end = auction.closing_time;
+  return isOpen(auction) && !isPaused(auction) && end > 0
+    ? texts.rules.ends({ time: formatEventTime(end, undefined) }) : '';
 }
 
 // The time left, or the end. tick() updates it.

@@ -23,7 +23,7 @@ import { texts } from '../../texts/texts.js';
 import { LotActions } from './lot_actions.js';
 import { AuctionActions } from './auction_actions.js';
 import { numberOf } from './auction_card.js';
-import { AuctionPrice, AuctionTime } from './auction_facts.js';
+import { AuctionPrice, AuctionTime, endWords } from './auction_facts.js';
 import { BidForm } from './bid_form.js';
 import { BidsPanel } from './bids_panel.js';
 import { CorrectionsPanel } from './corrections_panel.js';
@@ -116,6 +116,7 @@ class Parts {
   #estimate = element('p', { className: 'lot-note' });
   #units = element('p', { className: 'lot-note' });
   #notes = element('p', { className: 'lot-note data' });
+  #end = element('p', { className: 'lot-end' });
   #watch;
   #standing;
   #barStanding = element('strong', { className: 'badge bar-standing' });
@@ -173,13 +174,13 @@ class Parts {
       element('div', { className: 'lot-side' },
         element('div', { className: 'lot-line label' }, this.#number, this.#watch.root,
           new ShareLink(() => `lots/${encodeURIComponent(id)}`).root),
-        heading, this.#notes, this.#estimate, this.#units, this.#sale),
+        heading, this.#notes, this.#estimate, this.#units, this.#end, this.#sale),
       this.#details,
     ];
   }
 
   show(isThere) {
-    for (const node of [this.#gallery.root, this.#number, this.#sale, this.#details]) {
+    for (const node of [this.#gallery.root, this.#number, this.#end, this.#sale, this.#details]) {
       node.hidden = !isThere;
     }
   }
@@ -198,6 +199,7 @@ class Parts {
     setText(this.#estimate, worthOf(auction).join(' · '));
     setText(this.#units, unitWords(auction, auction.rules?.price ?? auction.current_bid));
     setText(this.#notes, notesOf(auction).join(' · '));
+    setText(this.#end, endWords(auction));
     this.#watch.draw(auction);
     this.#gallery.draw(auction);
     const fees = feesOf(auction, this.#model.sales);

@@ -21,6 +21,7 @@ import { saleHash } from '../frame/page_sale.js';
 import { lotsOf, RUNNING } from '../frame/sale_field.js';
 import { mayHaveGifts } from '../frame/staff_pages.js';
 import { askToCopy } from '../sales/copy_sale.js';
+import { readEarlyLots } from '../sales/early_lots.js';
 import { hasTimedLots } from '../sales/state_words.js';
 import { askToMailGuests } from '../ticketing/guest_mail.js';
 
@@ -160,7 +161,7 @@ export class SaleActions {
     const id = this.#id;
     const closes = action === 'close';
     const words = closes ? texts.staff.close : texts.staff.open;
-    const work = closes ? await this.#openWork() : [];
+    const work = await (closes ? this.#openWork() : this.#earlyLots());
     // Offer to list the sale as it opens, since a copy of last year's sale starts out unlisted.
     const listed = check('listed', texts.staff.listed);
     const isUnlisted = !closes && this.#sale?.listed === false && !this.#sale.rehearsal;
@@ -206,6 +207,16 @@ export class SaleActions {
       list.draw(sale, { entries: this.#model.openWork?.entries ?? [], state: 'failed' });
     }
     return [element('h3', { textContent: texts.work.title }), list.root];
+  }
+
+  /** The warnings about lots that end too early, for the question before opening. */
+  async #earlyLots() {
+    if (this.#sale === undefined) return [];
+    const sentences = await readEarlyLots(this.#sale, this.#model.clock.now()).catch((error) => {
+      assertRequestError(error);
+      return [texts.announcing.endsUnknown];
+    });
+    return sentences.map((words) => element('p', {}, element('strong', {}, words)));
   }
 
   async #moveEnd() {

@@ -4,12 +4,13 @@
 
 import { changeGuests, readGuests } from '../../connection/guests.js';
 import { readItems } from '../../connection/items.js';
-import { readAuctions, readSale } from '../../connection/reads.js';
+import { readLotsOf, readSale } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
 import { createLot, createSale, readReserve, saveItem } from '../../connection/staff_requests.js';
+import { daysAfter, localTimeOf } from '../../format/dates.js';
 import { formatWhole } from '../../format/locale.js';
 import { bytesOf, toHex } from '../../format/text.js';
-import { AUCTIONS_PER_PAGE, KEYS_VALID_SECONDS, SALE_NAME_BYTES } from '../../limits.js';
+import { KEYS_VALID_SECONDS, SALE_NAME_BYTES } from '../../limits.js';
 import { check, select, textInput, TimeField } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -19,6 +20,7 @@ import { isCopyOf, isLikeCopy } from '../../state/copies.js';
 import { fieldsWhere } from '../../state/lot_fields.js';
 import { loadJson, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
+import { lotsOf } from '../frame/sale_field.js';
 import { RULES_OFF } from '../selling/rule_options.js';
 import { copiedFields, ITEM_DECISIONS, SALE_DECISIONS } from './copied_fields.js';
 import { noteRehearsal } from './next_steps.js';
@@ -34,6 +36,7 @@ const UNFINISHED = 'gavel.copy';
 const OF_LOT = fieldsWhere(({ ofSale }) => !ofSale);
 const KEY_WITH_OTHER_CONTENT = 422; // the lot was copied, and its original has changed since
 const TOO_OFTEN = 429;
+const DAYS_IN = { week: 7, year: 52 * 7 };
 
 /**
  * Resolves with { sale, refused }, or with null if the user cancels. refused: a sentence for each
@@ -42,13 +45,16 @@ const TOO_OFTEN = 429;
  * @param {Sale} source
  * @param {boolean} isRehearsal
  */
-export function askToCopy({ clock }, source, isRehearsal) {
+export function askToCopy(model, source, isRehearsal) {
+  const { clock } = model;
   const stored = /** @type {Unfinished | null} */ (loadJson(UNFINISHED));
   let unfinished = stored?.source === source.id && clock.now() - stored.since < KEYS_VALID_SECONDS
     ? stored : null;
   /** @type {Entries} */
-  const first = unfinished?.entries
-    ?? { name: source.name, which: 'all', end: '', rehearsal: isRehearsal };
+  const first = unfinished?.entries ?? {
+    name: source.name, which: 'all', rehearsal: isRehearsal,
+    end: isRehearsal ? '' : proposedEnd(source, lotsOf(model, source.id), clock.now()),
+  };
   const name = new Field(texts.staff.name, textInput('name', { value: first.name }));
   const which = new Field(texts.operators.lots, select('which', {
     all: texts.staff.allLots, unsold: texts.staff.unsoldLots,
@@ -123,6 +129,22 @@ export function askToCopy({ clock }, source, isRehearsal) {
 }
 
 /**
+ * The original's end, on the same day of the week and at the same time: a year later for an event,
+ * and otherwise a week later, or as many of them as have passed. '' if the original has no end.
+ * @param {Sale} source
+ * @param {Lot[]} lots of the original
+ * @param {number} now
+ */
+function proposedEnd(source, lots, now) {
+  let end = source.closes_at ?? lots.filter(({ live }) => !live)
+    .reduce((last, lot) => Math.max(last, lot.closing_time), 0);
+  if (!end || source.rehearsal) return '';
+  do end = daysAfter(end, source.starts_at ? DAYS_IN.year : DAYS_IN.week);
+  while (end < daysAfter(now, 1));
+  return localTimeOf(end);
+}
+
+/**
  * If an operator has removed one of the sale's pictures, the copy is made without cover and logos.
  * @param {Api.NewSale} fields
  * @param {OnRetry} onRetry
@@ -192,13 +214,7 @@ function reservesWarning(source, which) {
  * @param {string} which
  */
 async function lotsToCopy(saleId, which) {
-  const lots = [];
-  let after = null;
-  do {
-    const page = await readAuctions({ saleId, after, limit: AUCTIONS_PER_PAGE });
-    lots.push(...page.auctions);
-    after = page.next;
-  } while (after !== null);
+  const lots = await readLotsOf(saleId);
   const passedOut = new Set(lots.flatMap(({ live }) => live?.passed_out ?? []));
   const all = lots.map((raw) => readAuction(raw, undefined));
   return lots.filter((_, i) => {

@@ -5,14 +5,14 @@ import { Loader } from '../../connection/loader.js';
 import { readSale } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
 import { createSale, editSale, saveItem } from '../../connection/staff_requests.js';
-import { localTimeOf, readLocalTime } from '../../format/dates.js';
+import { readLocalTime } from '../../format/dates.js';
 import { formatWhole } from '../../format/locale.js';
 import { bytesOf } from '../../format/text.js';
 import {
   SALE_INTERVAL_MAX_SECONDS, SALE_NAME_BYTES, SALE_TERMS_BYTES, VIDEO_URL_BYTES,
 } from '../../limits.js';
 import { ButtonChoice } from '../../parts/button_choice.js';
-import { button, check, select, textInput, TimeField } from '../../parts/controls.js';
+import { button, check, select, textInput } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
@@ -26,11 +26,11 @@ import { UnsavedChanges } from '../frame/unsaved_changes.js';
 import { RuleOptions } from '../selling/rule_options.js';
 import { askToMailGuests } from '../ticketing/guest_mail.js';
 import { LimitFields } from '../ticketing/limit_fields.js';
+import { BiddingTimes } from './bidding_times.js';
+import { readEarlyLots } from './early_lots.js';
 import { EventFields } from './event_fields.js';
 import { FeeFields } from './fee_fields.js';
 import { PageFields } from './page_fields.js';
-
-const CHECKOUT_SECONDS = 3_600; // between the end of the first lot and that of the event
 
 export class SaleForm {
   #model;
@@ -48,9 +48,9 @@ export class SaleForm {
   #currency = new Field(texts.staff.currency, textInput('sale_currency', { maxLength: 3 }),
     texts.selling.currencyHint).sentAs('currency');
   #zone = new Field(texts.room.timeZone, select('time_zone', timeZones()), texts.staff.zoneHint);
-  #opens = new TimeField(texts.selling.opens, 'sale_opens_at', texts.staff.opensHint)
-    .sentAs('opens_at');
-  #closes = new TimeField(texts.staff.closes, 'closes_at', texts.staff.closesHint);
+  #times = new BiddingTimes();
+  #opens = this.#times.opens;
+  #closes = this.#times.closes;
   #interval = new Field(texts.staff.interval, textInput('interval_seconds', {
     inputMode: 'numeric', defaultValue: '0',
   }), texts.staff.intervalHint);
@@ -67,7 +67,6 @@ export class SaleForm {
   #event = new EventFields();
   #page;
   #tell = button(texts.ticketing.mail, () => this.#mailGuests());
-  #proposedEnd = '';
   #groups;
   #button = element('button', { className: 'button button-primary' });
   #form;
@@ -96,11 +95,11 @@ export class SaleForm {
         [this.#zone.root, this.#terms.root, this.#video.root, this.#listed.root]],
     ]);
     this.#form = element('form', { className: 'house-form', id: 'sale-form', noValidate: true },
-      this.#kind.root, row(this.#name, this.#currency), ...this.#event.nodes, this.#groups.root,
-      this.#rehearsal.root,
+      this.#kind.root, row(this.#name, this.#currency), this.#event.nodes[0], this.#times.note,
+      this.#event.nodes[1], this.#groups.root, this.#rehearsal.root,
       element('div', { className: 'form-end' }, this.#button, this.#tell, statusLine()));
     this.#form.addEventListener('input', () => this.#drawPreview());
-    this.#event.nodes[0].addEventListener('input', () => this.#proposeEnd());
+    this.#event.nodes[0].addEventListener('input', () => this.#followEvent());
     this.#currency.control.addEventListener('input', () => this.#proposeLimit());
     this.#status = new FormStatus(this.#form);
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
@@ -137,10 +136,8 @@ export class SaleForm {
     this.#sale = sale;
     this.#form.hidden = false;
     this.#form.reset();
-    this.#proposedEnd = '';
-    for (const field of [this.#name, this.#currency, this.#opens, this.#closes, this.#video]) {
-      field.clear();
-    }
+    for (const field of [this.#name, this.#currency, this.#video]) field.clear();
+    this.#times.show(sale);
     this.#currency.control.value = sale?.currency ?? house.currency
       ?? sales.current?.currency ?? '';
     const zone = sale?.time_zone ?? house.profile.time_zone
@@ -149,8 +146,6 @@ export class SaleForm {
     if (this.#zone.value !== zone) this.#zone.control.append(new Option(zone, zone, false, true));
     if (sale !== null) {
       this.#name.control.value = sale.name;
-      this.#opens.control.value = sale.opens_at ? localTimeOf(sale.opens_at) : '';
-      this.#closes.control.value = sale.closes_at ? localTimeOf(sale.closes_at) : '';
       this.#interval.control.value = String(sale.interval_seconds);
       this.#terms.control.value = sale.terms ?? '';
       this.#video.control.value = sale.video_url ?? '';
@@ -170,7 +165,6 @@ export class SaleForm {
     this.#rules.sale = sale;
     this.#fees.show(sale);
     this.#currency.control.disabled = sale !== null && sale.lot_count > 0;
-    this.#opens.control.disabled = sale !== null && sale.state !== 'PREVIEW';
     this.#rehearsal.root.hidden = sale !== null;
     this.#before = sale === null ? {} : this.#entries;
     this.#groups.draw();
@@ -197,12 +191,9 @@ export class SaleForm {
     this.#groups.draw();
   }
 
-  // In a new sale the end of the first lot follows the event, unless the user has entered another.
-  #proposeEnd() {
-    if (this.#id !== null || this.#closes.value !== this.#proposedEnd) return;
-    const end = (this.#event.values.ends_at ?? 0) - CHECKOUT_SECONDS;
-    this.#closes.control.value = end > this.#model.clock.now() ? localTimeOf(end) : '';
-    this.#proposedEnd = this.#closes.value;
+  #followEvent() {
+    const hasMoved = this.#times.follow(this.#event.values, this.#model.clock.now());
+    if (hasMoved) this.#groups.around(this.#closes.root).open = true;
     this.#groups.draw();
   }
 
@@ -283,12 +274,15 @@ export class SaleForm {
     const saved = Object.keys(fields).length === 0 ? sale
       : await editSale(sale.id, fields, onRetry);
     await moveTicketOffers(sale, saved, onRetry);
+    const early = saved.starts_at === sale.starts_at ? []
+      : await readEarlyLots(saved, this.#model.clock.now());
     await this.#model.sales.refresh();
     if (sale !== this.#sale) return '';
     this.#unsaved.forget();
     this.#fill({ terms: this.#entries.terms, ...saved });
     if (isMoved(sale, saved)) this.#tell.hidden = false;
-    return this.#tell.hidden ? texts.account.saved : texts.ticketing.savedAndMoved;
+    return [this.#tell.hidden ? texts.account.saved : texts.ticketing.savedAndMoved, ...early]
+      .join(' ');
   }
 
   /**
