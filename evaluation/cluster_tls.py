@@ -55,7 +55,7 @@ def measure(bench: Bench) -> None:
         name = f"three machines, at {role}"
         cases[name, True] = functools.partial(on_three_machines, bench, "require", loaded)
         cases[name, False] = functools.partial(on_three_machines, bench, "off", loaded)
-    cases["one machine", True] = functools.partial(on_one_machine, bench, "prefer")
+    cases["one machine", True] = functools.partial(on_one_machine, bench, "outgoing")
     cases["one machine", False] = functools.partial(on_one_machine, bench.baseline or bench, "off")
     results = bench.in_turns(cases)
     if any(one["failed"] for rounds in results.values() for one in rounds):

@@ -39,7 +39,7 @@ struct BackupSource {
     ServiceURL accounts_url;
     ServiceURL history_url;
     std::string cluster_token;
-    TLSMode tls_mode = TLSMode::prefer;
+    TLSMode tls_mode = default_tls_mode;
 };
 
 struct BackupOptions {

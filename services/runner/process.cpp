@@ -123,7 +123,7 @@ Process::Process(Host& host, const Settings& settings, std::function<void(int)> 
         Responder::expect_drops();  // the services that have started are destroyed now
         throw;
     }
-    const bool may_call_plain = auction_node_ && settings_.tls_mode != TLSMode::require;
+    const bool may_call_plain = auction_node_ && settings_.may_call_without_tls();
     gateway::warn_of_public_peers(
         settings_.public_peers(),
         may_call_plain ? auction_node_->members() : std::vector<gateway::ClusterStatus::Node>());

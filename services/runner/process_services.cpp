@@ -214,7 +214,7 @@ void Process::make_bidding_service() {
 
 void Process::make_gateway() {
     ServiceClient* const coordinator = coordinator_client();
-    const gateway::PeerEncryption encryption{settings_.tls_mode == TLSMode::require,
+    const gateway::PeerEncryption encryption{!settings_.may_call_without_tls(),
                                              [this] { return plain_peers(); }};
     gateway_ = std::make_unique<gateway::GatewayService>(
         host_,

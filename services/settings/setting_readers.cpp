@@ -153,10 +153,13 @@ void tls_mode(const SettingValue& in, Settings& to) {
         to.tls_mode = TLSMode::off;
     } else if (in.text == "prefer") {
         to.tls_mode = TLSMode::prefer;
+    } else if (in.text == "outgoing") {
+        to.tls_mode = TLSMode::outgoing;
     } else if (in.text == "require") {
         to.tls_mode = TLSMode::require;
     } else {
-        throw ConfigError("CLUSTER_TLS must be off, prefer or require, not \"" + in.text + "\"");
+        throw ConfigError("CLUSTER_TLS must be off, prefer, outgoing or require, not \"" + in.text +
+                          "\"");
     }
 }
 

@@ -211,8 +211,9 @@ std::vector<SettingRow> make_setting_table() {
          "a second secret that is accepted while the first is replaced", none,
          [](In in, Settings& to) { to.secrets.other_cluster = in.secret(); }});
     add({"CLUSTER_TLS", {Topic::cluster, -2},
-         "TLS between machines, with a key from CLUSTER_TOKEN: off, prefer (plain only with a peer "
-         "that has no TLS) or require", "prefer", read::tls_mode});
+         "TLS between machines, with a key from CLUSTER_TOKEN: off, prefer (plain with a peer "
+         "that has no TLS), outgoing (accepts plain calls, but makes none) or require", "outgoing",
+         read::tls_mode});
 
     add({"ADMIN_TOKEN", Topic::access,
          "secret with the rights of an operator, for Authorization: Bearer", none,

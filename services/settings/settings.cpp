@@ -106,6 +106,11 @@ std::vector<std::string> Settings::start_lines() const {
             "the API is described at " + url(gateway_port) + "/docs"};
 }
 
+bool Settings::may_call_without_tls() const {
+    return tls_mode == TLSMode::off || tls_mode == TLSMode::prefer ||
+           on_other_secret == OtherSecret::falls_back;
+}
+
 std::vector<std::string> Settings::public_peers() const {
     std::vector<std::string> hosts;
     const auto add_text = [&hosts](const std::string& url) {
@@ -128,7 +133,7 @@ std::vector<std::string> Settings::public_peers() const {
     for (const auto& peer : raft.peers) add_text(peer.second);
     add_text(raft.join_url);
     add_text(raft.advertised_url);
-    if (tls_mode == TLSMode::require) hosts.clear();
+    if (!may_call_without_tls()) hosts.clear();
     if (!auction_database.empty() &&
         auction_database.find("sslmode=verify-") == std::string::npos) {
         for (auto& host : database_hosts(auction_database)) hosts.push_back(std::move(host));

@@ -91,7 +91,7 @@ struct Settings {  // NOLINT(clang-analyzer-optin.performance.Padding): ordered 
     std::map<Service, Place> listed;  // see ServiceRow::is_listed
 
     Middleware::Secrets secrets;
-    TLSMode tls_mode = TLSMode::prefer;
+    TLSMode tls_mode = default_tls_mode;
     OtherSecret on_other_secret = OtherSecret::is_error;
     std::string bidder_token_key;  // "": free names need no token
     std::string public_url;        // of the dashboard for browsers, without a slash at its end
@@ -141,9 +141,10 @@ struct Settings {  // NOLINT(clang-analyzer-optin.performance.Padding): ordered 
     }
     // The URLs of the dashboard and the API, as lines for the log of a start.
     std::vector<std::string> start_lines() const;
+    bool may_call_without_tls() const;
     // The hosts of services, nodes and the database that this process calls, if they may be on the
-    // Internet. Services and nodes are left out with CLUSTER_TLS=require, and a database if its
-    // certificate is checked.
+    // Internet. Services and nodes are left out unless may_call_without_tls(), and a database if
+    // its certificate is checked.
     std::vector<std::string> public_peers() const;
     // open_secrets() for a command that calls a running server: it throws without the file.
     void read_secrets();

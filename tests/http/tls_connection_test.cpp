@@ -122,8 +122,8 @@ TEST_CASE("TLS carries a response in chunks, and shows when it is broken off") {
     }
 }
 
-TEST_CASE("prefer takes TLS and plain connections on one port") {
-    TLSServer server(TLSMode::prefer);
+TEST_CASE("by default a port takes TLS and plain connections") {
+    TLSServer server(default_tls_mode);
     for (const TLSMode mode : {TLSMode::off, TLSMode::prefer, TLSMode::require}) {
         TLSCaller caller(mode, server.running.port());
         CHECK(caller.send({"POST", "/echo", "{}"}).get().response.status == 201);
@@ -142,12 +142,14 @@ TEST_CASE("prefer calls a peer without TLS in plain, and names it while it is co
     CHECK(caller.thread.wait_until([&] { return caller.tls.plain_peers().empty(); }));
 }
 
-TEST_CASE("require does not call a peer without TLS, and says why") {
+TEST_CASE("neither the default nor require calls a peer without TLS, and they say why") {
     TLSServer server(TLSMode::off);
-    TLSCaller caller(TLSMode::require, server.running.port());
-    const Response response = caller.send({"POST", "/echo", "{}"}).get().response;
-    CHECK(response.status == 503);
-    CHECK(response.body.find("has no TLS") != std::string::npos);
+    for (const TLSMode mode : {default_tls_mode, TLSMode::require}) {
+        TLSCaller caller(mode, server.running.port());
+        const Response response = caller.send({"POST", "/echo", "{}"}).get().response;
+        CHECK(response.status == 503);
+        CHECK(response.body.find("has no TLS") != std::string::npos);
+    }
     CHECK(server.running.thread.on_loop([&] { return server.running.handler.handled; }) == 0);
 }
 
@@ -186,16 +188,22 @@ TEST_CASE("prefer does not fall back to plain after any other failed handshake")
 
 TEST_CASE("no request after a fallback has the secret or names its caller") {
     RawServer server(other_machine);
-    TLSCaller caller(TLSMode::prefer, server.port(), other_machine, OtherSecret::falls_back);
+    TLSCaller caller(default_tls_mode, server.port(), other_machine, OtherSecret::falls_back);
     ServiceRequest request{"POST", "/echo", "a bid"};
     request.headers.set(cluster_token_header, secret);
     request.caller.is_house = true;
     auto result = caller.send(request);
     RawSocket refused = server.accept();
-    const ClusterTLS other({.secret = "another secret"});
-    const auto session = other.server_session();
-    session->decrypt(read_hello(refused));
-    refused.send(session->take_output());
+    const std::string hello = read_hello(refused);
+    SUBCASE("the server has another secret") {
+        const ClusterTLS other({.secret = "another secret"});
+        const auto session = other.server_session();
+        session->decrypt(hello);
+        refused.send(session->take_output());
+    }
+    SUBCASE("the server has no TLS") {
+        refused.send("HTTP/1.1 400 Bad Request\r\n\r\n");
+    }
 
     RawSocket plain = server.accept();
     for (const bool is_reused : {false, true}) {

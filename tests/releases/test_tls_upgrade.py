@@ -30,7 +30,7 @@ class UpgradeToTLS(RemoteMachinesTest):
 
         for number, machine in enumerate(machines, 1):
             machine.process.executable = EXECUTABLE
-            machine.restart_with()
+            machine.restart_with(CLUSTER_TLS="prefer")
             load.wait_progress()
             earlier = [f"{other.host}:{AUCTION_PORT}" for other in machines[number:]]
             wait_for(lambda: machines[0].plain_peers() == earlier, 10,

@@ -232,7 +232,9 @@ class Upgrade:
                 self.upgrade_services(order)
 
     def upgrade_services(self, order):
-        gavel = self.unstarted_platform(separate=True)
+        lacks_tls = self.release in ("0.2", "0.3", "0.4")
+        gavel = self.unstarted_platform(separate=True,
+                                        environment={"CLUSTER_TLS": "prefer"} if lacks_tls else {})
         for process in gavel.processes.values():
             process.executable = self.previous
         gavel.start()

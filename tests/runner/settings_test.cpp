@@ -400,10 +400,15 @@ TEST_CASE("the time to vote is from 50 ms to a minute") {
 TEST_CASE("peers with a public address or name are listed, if the process calls them") {
     using Hosts = std::vector<std::string>;
     CHECK(read({{"SERVICE", "gateway"}}).public_peers().empty());
-    CHECK(read({{"JOIN", "http://10.0.0.1:8001"}}).public_peers().empty());
-    CHECK(read({{"JOIN", "http://8.8.8.8:8001"}}).public_peers() == Hosts{"8.8.8.8"});
-    CHECK(read({{"GATEWAY_URL", "http://8.8.8.8:8000"}}).public_peers().empty());
-    CHECK(read({{"SERVICE", "raft_node"},
+    const Variables::value_type prefer{"CLUSTER_TLS", "prefer"};
+    CHECK(read({prefer, {"JOIN", "http://10.0.0.1:8001"}}).public_peers().empty());
+    CHECK(read({prefer, {"JOIN", "http://8.8.8.8:8001"}}).public_peers() == Hosts{"8.8.8.8"});
+    CHECK(read({prefer, {"GATEWAY_URL", "http://8.8.8.8:8000"}}).public_peers().empty());
+    CHECK(read({{"JOIN", "http://8.8.8.8:8001"}}).public_peers().empty());  // it gets only TLS
+    CHECK(read({{"SERVICE", "frontend"}, {"GATEWAY_URL", "http://8.8.8.8:8000"}}).public_peers() ==
+          Hosts{"8.8.8.8"});  // it may fall back
+    CHECK(read({prefer,
+                {"SERVICE", "raft_node"},
                 {"RAFT_NODE_ID", "1"},
                 {"RAFT_PEERS",
                  "1=http://a.internal:1,2=http://b.example.org:1,3=http://[2600::1]:1"}})
@@ -420,12 +425,13 @@ TEST_CASE("with CLUSTER_TLS=require only a database counts as a public peer") {
     CHECK(settings.public_peers() == std::vector<std::string>{"db.example.org"});
 }
 
-TEST_CASE("CLUSTER_TLS has three modes, and prefers TLS by default") {
-    CHECK(read({}).tls_mode == TLSMode::prefer);
+TEST_CASE("CLUSTER_TLS has four modes, and by default all calls use TLS") {
+    CHECK(read({}).tls_mode == TLSMode::outgoing);
+    CHECK(read({{"CLUSTER_TLS", "prefer"}}).tls_mode == TLSMode::prefer);
     CHECK(read({{"CLUSTER_TLS", "off"}}).tls_mode == TLSMode::off);
     CHECK(read({{"CLUSTER_TLS", "require"}}).backup_source().tls_mode == TLSMode::require);
     CHECK(refusal_of(read, {{"CLUSTER_TLS", "on"}}) ==
-          "CLUSTER_TLS must be off, prefer or require, not \"on\"");
+          "CLUSTER_TLS must be off, prefer, outgoing or require, not \"on\"");
 }
 
 TEST_CASE("only a service without accounts, consensus and settings for TLS falls back") {

@@ -5,11 +5,12 @@ namespace gavel {
 const char* reason_of_failure(TLSSession::State failure) {
     switch (failure) {
         case TLSSession::State::no_tls:
-            return "the other process has no TLS, but CLUSTER_TLS is require; upgrade that "
-                   "process, or remove its CLUSTER_TLS=off";
+            return "the other server has no TLS, so it was not sent the cluster's secret; check "
+                   "its address and port in JOIN or the setting that names it. If it is Gavel, "
+                   "remove its CLUSTER_TLS=off, or upgrade it from 0.4 with CLUSTER_TLS=prefer";
         case TLSSession::State::busy:
             return "the other server has answered with an HTTP error; it may have too many "
-                   "connections";
+                   "connections, or not be a process of Gavel";
         case TLSSession::State::other_key: return wrong_cluster_token;
         case TLSSession::State::certificate:
             return "the other server presents a certificate instead of the cluster's key, so it is "
@@ -18,7 +19,8 @@ const char* reason_of_failure(TLSSession::State failure) {
         case TLSSession::State::established:
         case TLSSession::State::broken: break;
     }
-    return "the other server has sent an invalid TLS handshake";
+    return "the other server has sent an invalid TLS handshake, so it may not be a process of "
+           "Gavel";
 }
 
 Response response_for(TLSSession::State failure) {

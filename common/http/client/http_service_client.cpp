@@ -517,8 +517,9 @@ void HTTPServiceClient::answered(const CallPointer& call, ClientConnection::Exch
         finish(call, std::move(exchange));
         return;
     }
-    if (exchange.handshake_failure == TLSSession::State::other_key &&
-        tls_->on_other_secret() == OtherSecret::falls_back) {
+    const bool lacks_our_key = exchange.handshake_failure == TLSSession::State::other_key ||
+                               exchange.handshake_failure == TLSSession::State::no_tls;
+    if (lacks_our_key && tls_->on_other_secret() == OtherSecret::falls_back) {
         repeat_as_stranger(call, *connection);
         return;
     }

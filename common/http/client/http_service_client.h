@@ -130,7 +130,7 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
 //
 // With `tls`, which is borrowed, each new connection to another machine begins with a handshake,
 // unless the mode is `off`. The mode `prefer` connects again without TLS if the server has none.
-// OtherSecret::falls_back also does so if the server has another key, but then withholds the
+// OtherSecret::falls_back does so if the server has no TLS or another key, but withholds the
 // secret. After any other failed handshake the caller gets a response from failed_handshake.h.
 class HTTPServiceClient : public ServiceClient {
   public:

@@ -33,7 +33,7 @@ bool is_weak_secret(std::string_view secret);
 class ClusterTLS {
   public:
     struct Options {
-        TLSMode mode = TLSMode::prefer;
+        TLSMode mode = default_tls_mode;
         std::string secret;
         std::string other_secret = {};   // a server accepts it, too; "": none
         const Logger* logger = nullptr;  // for failed handshakes; null: they are not logged

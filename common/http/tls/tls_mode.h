@@ -7,9 +7,11 @@ namespace gavel {
 // The setting CLUSTER_TLS (docs/operators/cluster.md, "TLS between machines").
 enum class TLSMode : std::uint8_t {
     off,
-    prefer,   // accepts both; connects without TLS only to a peer that has none
-    require,  // other machines need TLS, except for health checks and metrics
+    prefer,    // accepts both; calls a peer that has no TLS in plain HTTP, with the secret
+    outgoing,  // accepts both; never sends the secret to another machine without TLS
+    require,   // other machines need TLS, except for health checks and metrics
 };
+inline constexpr TLSMode default_tls_mode = TLSMode::outgoing;
 
 // The code of the 403 for a request that needs TLS.
 inline constexpr const char* tls_required_code = "tls_required";

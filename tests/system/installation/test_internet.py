@@ -134,10 +134,11 @@ class Secret(SystemTest):
                 self.assert_answer(created, 201)
         self.assert_answer(gavel.call("GET", "/api/accounts", None, OPERATOR), 401)
 
-    def test_a_peer_with_a_public_name_causes_a_warning_at_the_start(self):
+    def test_a_peer_with_a_public_name_causes_a_warning_if_it_may_be_called_without_tls(self):
         # This frontend gets no request for the gateway, so it never looks the name up.
-        gavel = self.unstarted_platform(
-            environment={"SERVICE": "frontend", "GATEWAY_URL": "http://gateway.invalid:8000"})
+        gavel = self.unstarted_platform(environment={
+            "SERVICE": "frontend", "GATEWAY_URL": "http://gateway.invalid:8000",
+            "CLUSTER_TLS": "prefer"})
         gavel.one.start()
         wait_for(lambda: "gateway.invalid has a public address or name" in gavel.one.log(), 10,
                  "the log has the warning")

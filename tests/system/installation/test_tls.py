@@ -6,12 +6,14 @@ from __future__ import annotations
 
 import hmac
 import socket
+import socketserver
 import ssl
 import subprocess
 import threading
+from concurrent.futures import ThreadPoolExecutor
 
 from harness.command import Ended, run_gavel
-from harness.gavel_process import CLUSTER_TOKEN, OPERATOR, Platform
+from harness.gavel_process import CLUSTER_TOKEN, OPERATOR, Platform, free_port
 from harness.http_client import HOST, call
 from harness.postgres import PostgresServer
 from harness.program import extended, main
@@ -28,7 +30,7 @@ def derived(secret: str, purpose: str) -> str:
     return hmac.digest(secret.encode(), f"gavel cluster tls {purpose}".encode(), "sha256").hex()
 
 
-def members(port: int, secret: str = CLUSTER_TOKEN, mode: str = "prefer") -> Ended:
+def members(port: int, secret: str = CLUSTER_TOKEN, mode: str = "") -> Ended:
     return run_gavel("members", f"http://{OTHER_MACHINE}:{port}",
                      environment={"CLUSTER_TOKEN": secret, "CLUSTER_TLS": mode})
 
@@ -127,6 +129,85 @@ class Handshake(TLSTest):
         for address, settings in ((OTHER_MACHINE, {"CLUSTER_TOKEN": STRONG_SECRET}),
                                   (OTHER_MACHINE, {"CLUSTER_TLS": "off"}), (HOST, {})):
             self.assertNotIn(WEAK_WARNING, self.machine(address, **settings).one.log())
+
+
+class OrdinaryWebServer(socketserver.ThreadingTCPServer):
+    """Answers everything with 400, as nginx answers a handshake. Keeps what it has received."""
+
+    class Handler(socketserver.BaseRequestHandler):
+        def handle(self) -> None:
+            self.request.settimeout(limit_s(5))
+            self.server.received.append(self.request.recv(65_536))
+            self.request.sendall(b"HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n")
+
+    daemon_threads = True
+
+    def __init__(self) -> None:
+        super().__init__((OTHER_MACHINE, 0), self.Handler)
+        self.received: list[bytes] = []
+        self.url = f"http://{OTHER_MACHINE}:{self.server_address[1]}"
+        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
+
+
+class MistypedAddress(TLSTest):
+    def setUp(self) -> None:
+        self.stranger = OrdinaryWebServer()
+        self.addCleanup(self.stranger.server_close)
+        self.addCleanup(self.stranger.shutdown)
+
+    def assert_gets_no_secret(self, secret: str = CLUSTER_TOKEN) -> None:
+        received = self.stranger.received
+        wait_for(lambda: len(received) >= 2, 20, "another call follows the first handshake")
+        self.assertEqual([one for one in received if secret.encode() in one], [])
+        received.clear()
+
+    def test_join_sends_it_no_secret_and_names_the_cause(self):
+        process = self.unstarted_platform(environment={"JOIN": self.stranger.url}).one
+        self.addCleanup(process.kill)
+        process.start()
+        wait_for(lambda: self.stranger.url in process.log(), 20, "the node reports its attempt")
+        self.assert_gets_no_secret()
+        self.assertRegex(process.log(), "has no TLS, so it was not sent .* secret; check .* JOIN")
+
+    def test_no_other_setting_sends_it_the_secret(self):
+        url = self.stranger.url
+        self.allow_fault("logged error", "the processes cannot reach their peer")
+        for settings in (
+                {"SERVICE": "raft_node", "RAFT_NODE_ID": "1", "RAFT_NODE_PORT": str(free_port()),
+                 "RAFT_PEERS": f"1=http://{HOST}:{free_port()},2={url}"},
+                {"SERVICE": "gateway", "AUCTION_SERVICE_URL": url},
+                {"SERVICE": "history_service", "AUCTION_SERVICE_URL": url},
+                {"SERVICE": "two_phase_coordinator", "COORDINATOR_PORT": str(free_port()),
+                 "PARTICIPANTS": f"auction_service={url}"}):
+            with self.subTest(settings["SERVICE"]):
+                process = self.unstarted_platform(environment=settings).one
+                process.start()
+                try:
+                    self.assert_gets_no_secret()
+                finally:
+                    process.stop()
+
+    def test_no_command_sends_it_the_secret(self):
+        url = self.stranger.url
+        settings = {"SERVICE": "frontend", "CLUSTER_TOKEN": CLUSTER_TOKEN, "GATEWAY_URL": url,
+                    "AUCTION_SERVICE_URL": url, "HISTORY_SERVICE_URL": url,
+                    "ACCOUNTS_SERVICE_URL": url}
+        commands = (["members", url], ["status"], ["link"], ["backup", str(self.folder / "saved")])
+        with ThreadPoolExecutor() as pool:
+            results = list(pool.map(
+                lambda one: run_gavel(*one, environment=settings, cwd=self.folder), commands))
+        self.assert_gets_no_secret()
+        for ended in results:
+            self.assertIn("has no TLS", ended.stderr)
+
+    def test_a_service_with_the_python_platforms_settings_calls_it_without_its_own_secret(self):
+        gavel = self.unstarted_platform(environment={
+            "SERVICE": "history_service", "AUCTION_SERVICE_URL": self.stranger.url})
+        del gavel.one.environment["CLUSTER_TOKEN"]
+        gavel.one.start()
+        wait_for(lambda: any(b" HTTP/1.1" in one for one in self.stranger.received), 20,
+                 "it falls back to plain HTTP")
+        self.assert_gets_no_secret((gavel.data_dir / "cluster.token").read_text().strip())
 
 
 @extended

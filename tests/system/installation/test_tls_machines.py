@@ -62,6 +62,9 @@ class Traffic(RemoteMachinesTest):
         self.assertEqual(ended.status, 0, ended)
         return ended.stdout
 
+    def test_by_default_the_network_shows_no_secret_name_or_sealed_amount(self):
+        self.assertEqual(self.readable_on_the_network(""), set())
+
     def test_with_require_the_network_shows_no_secret_name_or_sealed_amount(self):
         self.assertEqual(self.readable_on_the_network("require"), set())
 
@@ -89,7 +92,7 @@ class Modes(RemoteMachinesTest):
         self.assert_answer(machine.call("GET", "/raft/members"), 200)  # from localhost
 
     def test_prefer_works_beside_off_and_the_status_page_names_that_machine(self):
-        first, second, third = self.machines(3)
+        first, second, third = self.machines(3, CLUSTER_TLS="prefer")
         self.assertEqual(first.plain_peers(), [])
         third.restart_with(CLUSTER_TLS="off")
         for machine in (first, second):
@@ -120,7 +123,7 @@ class Modes(RemoteMachinesTest):
         first, *_ = self.machines(3, CLUSTER_TLS="require")
         advice = "a running cluster has a member at its address"
         with Capture() as capture:
-            for mode in ("require", "prefer", "off"):
+            for mode in ("require", "outgoing", "off"):
                 first.kill()
                 first.process.environment |= {"DATA_DIR": str(self.folder / mode),
                                               "CLUSTER_TOKEN": "", "CLUSTER_TLS": mode}
