@@ -70,7 +70,7 @@ gavel_library(gavel_backup_jobs LIGHT FOLDER backup/off_site backup/schedule bac
   LINKS gavel_settings gavel_programs)
 gavel_library(gavel_setup LIGHT FOLDER setup LINKS gavel_backup_jobs)
 gavel_embed(gavel_catalogue gavel::demo ${PROJECT_SOURCE_DIR}/evaluation/catalogue *)
-gavel_library(gavel_runner LIGHT FOLDER runner runner/commands runner/package
+gavel_library(gavel_runner LIGHT FOLDER runner runner/commands runner/data_guard runner/package
   LINKS gavel_catalogue gavel_compatibility gavel_setup
         gavel_node gavel_accounts gavel_bidding gavel_history ${listed_services} gavel_frontend)
 target_compile_definitions(gavel_runner PUBLIC GAVEL_VERSION="${PROJECT_VERSION}")

@@ -105,6 +105,8 @@ MACHINE_HOMES = (
     "common/http/client/http_service_client", "common/http/server/http_connection",
     "common/http/server/http_server", "common/http/server/response_sends",
     "common/http/server/stream_sends", "common/storage/files",
+    # Does nothing with the simulator's files.
+    "common/storage/held_files.cpp",
     # Calls webhooks from its own threads (NotifierOptions::call replaces it).
     "common/web/",
     # Reads the dashboard's files once.
@@ -114,6 +116,8 @@ MACHINE_HOMES = (
     "services/settings/environment.cpp",
     # Signals, limits and the service manager.
     "services/runner/machine.cpp",
+    # Answers at the ports of a real process after its services have ended.
+    "services/runner/data_guard/",
     # Checks the network for `gavel publish`.
     "services/runner/package/",
     # The time limits of other programs, which the simulator never runs.

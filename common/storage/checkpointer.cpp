@@ -8,6 +8,7 @@
 #include <system_error>
 
 #include "common/logging/logging.h"
+#include "common/storage/held_files.h"
 
 namespace gavel {
 namespace {
@@ -132,7 +133,7 @@ Checkpointer::Checkpointer(Database& database, std::uint64_t due_pages, std::uin
             StorageError::Kind::other,
             database.path() + ": SQLite cannot use a write-ahead log on this file system");
     }
-    database.execute("PRAGMA wal_autocheckpoint=0");
+    HeldFiles::hold(database);  // also turns off the checkpoints of SQLite
 }
 
 Checkpointer::~Checkpointer() {

@@ -81,7 +81,7 @@ void WriteErrorReporter::report(const std::optional<StorageError>& error) {
     const auto logger = service_logger(service_);
     if (error && error->kind() == StorageError::Kind::sync_failed) {
         if (std::exchange(is_fatal_, true)) return;
-        logger->critical("an fsync failed, so the process ends: {}", error->what());
+        logger->critical("a write was not durable, so the service stops: {}", error->what());
         if (on_fatal_) on_fatal_(error->what());
         return;
     }

@@ -7,6 +7,8 @@
 #include <filesystem>
 #include <system_error>
 
+#include "common/storage/held_files.h"
+
 namespace gavel {
 namespace {
 
@@ -91,6 +93,9 @@ void make_private(const std::string& path) {
 }
 
 void Database::Close::operator()(sqlite3* handle) const {
+    if (HeldFiles::release(handle)) {
+        sqlite3_db_config(handle, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
+    }
     sqlite3_close_v2(handle);
 }
 
@@ -112,6 +117,10 @@ Database::Database(const std::string& path, Mode mode) : path_(path) {
 
 void Database::check(int result, const char* what) const {
     if (result == SQLITE_OK || result == SQLITE_ROW || result == SQLITE_DONE) return;
+    if (const auto replaced = HeldFiles::obstacle_of(handle_.get())) {
+        throw StorageError(StorageError::Kind::sync_failed,
+                           *replaced + " was deleted, moved or replaced while it was in use");
+    }
     const int code = handle_ ? sqlite3_extended_errcode(handle_.get()) : result;
     if (handle_ && kind_of(code) == StorageError::Kind::sync_failed) {
         // The kernel may return bytes that are not on the disk (Rebello et al. 2020).

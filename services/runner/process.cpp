@@ -417,6 +417,7 @@ std::size_t Process::connection_count() const {
 }
 
 void Process::end_at_once(const std::string& why) {
+    if (setup_parts_ && setup_parts_->handle_failure && setup_parts_->handle_failure()) return;
     service_logger("gavel")->critical("stopping after an error: {}", why);
     if (!failure_) failure_ = why;
     // The servers still send finished answers, but accept no new requests.

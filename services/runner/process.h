@@ -43,6 +43,8 @@ struct ProcessSetup {
     std::function<void()> restart;  // calls Process::shut_down_for_restart(), and starts again
     std::function<void(const std::string& secret)> announce = {};  // see OperatorLink
     std::function<std::vector<std::string>()> plain_peers = {};    // see ClusterTLS
+    // Called after an error that would end the process. True: the owner ends the services itself.
+    std::function<bool()> handle_failure = {};
 };
 
 // Runs the services that the settings name, on one event loop. Only this class knows all services.
@@ -69,6 +71,8 @@ class Process {
     bool is_stopping() const { return stopping_; }
     // The first error that ends the process, if there is one.
     const std::optional<std::string>& failure() const { return failure_; }
+    // The paths of the databases of its services. Not all of them need to exist.
+    const std::vector<std::string>& databases() const { return databases_; }
 
   private:
     // A client for a service in another process.
@@ -114,6 +118,9 @@ class Process {
     void end_at_once(const std::string& why);
 
     // process_services.cpp
+    // The metrics of a service and of its databases. Adds these to databases().
+    template <class Part>
+    Report report_of(Part& service, std::vector<std::string> databases = {});
     void make_services();
     void make_auction_service();
     void make_auction_node();
@@ -152,6 +159,7 @@ class Process {
     const std::function<void(int)> on_end_;
     const std::optional<ProcessSetup> setup_parts_;
     std::optional<std::string> failure_;
+    std::vector<std::string> databases_;
     const std::int64_t started_us_;
     const RequestGuard guard_;
     const RequestGuard service_guard_;

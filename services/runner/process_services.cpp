@@ -20,17 +20,16 @@ namespace {
 
 void report_nothing(MetricsPage&) {}
 
-// The metrics of a service and of its databases.
+}  // namespace
+
 template <class Part>
-std::function<void(MetricsPage&)> report_of(Part& service,
-                                            std::vector<std::string> databases = {}) {
+Process::Report Process::report_of(Part& service, std::vector<std::string> databases) {
+    databases_.insert(databases_.end(), databases.begin(), databases.end());
     return [&service, databases = std::move(databases)](MetricsPage& page) {
         service.append_to(page);
         for (const auto& path : databases) append_database_metrics(page, path);
     };
 }
-
-}  // namespace
 
 template <class Handler>
 void Process::start_listed(Service service, std::shared_ptr<Handler> handler,

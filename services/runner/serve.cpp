@@ -12,7 +12,6 @@
 #include <string>
 #include <utility>
 
-#include "common/host/linux_host.h"
 #include "common/http/tls/cluster_tls.h"
 #include "common/http/tls/limits.h"
 #include "common/logging/logging.h"
@@ -20,6 +19,7 @@
 #include "services/backup/volumes/volume.h"
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/credentials.h"
+#include "services/runner/data_guard/data_guard.h"
 #include "services/runner/free_memory.h"
 #include "services/runner/machine.h"
 #include "services/runner/process.h"
@@ -115,12 +115,13 @@ int serve(const Environment& environment, bool is_at_terminal, bool& has_started
     {
         ClusterTLS tls({settings.tls_mode, settings.secrets.cluster, settings.secrets.other_cluster,
                         service_logger("tls"), settings.on_other_secret});
-        LinuxHost host(tls);
+        ServingHost host(tls);
         std::optional<Process> process;
         const Signals signals(host.event_loop(), [&] {
             // During a restart the process is already stopping, and must not be cut short.
             if (!std::exchange(restarts, false)) process->shut_down();
         });
+        DataGuard guard(host, tls, settings);
         write_logs_regularly();
         const Task<> returning_memory = return_free_memory_regularly(&host.event_loop());
         ProcessSetup setup{environment, [&] {
@@ -129,6 +130,7 @@ int serve(const Environment& environment, bool is_at_terminal, bool& has_started
                                process->shut_down_for_restart();
                            }};
         setup.plain_peers = [&tls] { return tls.plain_peers(); };
+        setup.handle_failure = [&guard] { return guard.check(); };
         if (is_at_terminal && settings.service == Service::all) {
             setup.announce = std::bind_front(print_next_steps, environment, settings);
         }
@@ -138,9 +140,16 @@ int serve(const Environment& environment, bool is_at_terminal, bool& has_started
         };
         process.emplace(host, settings, end, std::move(setup));
         has_started = true;
+        guard.watch(process->databases());
         note_start(environment, settings);
         process->when_open(report_ready);
         host.event_loop().run();
+        if (guard.check()) {
+            const bool is_told_to_stop = process->is_stopping() && !restarts;
+            process.reset();
+            if (is_told_to_stop) return guard.rescue() ? 0 : 1;
+            return guard.rescue_and_refuse() ? 0 : 1;
+        }
         // Throw, so that the reason becomes the last line of the output, as it does for an error
         // during startup.
         if (const auto& why = process->failure()) throw std::runtime_error(*why);

@@ -49,6 +49,16 @@ TEST_CASE("a hung disk is a problem, also while its node confirms reads") {
           "down disk_hangs node_disk_hangs:2 node_disk_hangs:3");
 }
 
+TEST_CASE("replaced data is named as the cause, instead of the lost process") {
+    HealthFacts alone = facts_of_nodes("x");
+    alone.nodes[0].has_replaced_data = true;
+    CHECK(verdict_on(alone) == "down data_replaced:auction service");
+    HealthFacts cluster = facts_of_nodes("Lfx");
+    cluster.nodes[2].has_replaced_data = true;
+    cluster.services.push_back({"history service", true, false, true});
+    CHECK(verdict_on(cluster) == "degraded node_data_replaced:3 data_replaced:history service");
+}
+
 TEST_CASE("problems are mailed by the leader's machine, or else by the first that answers") {
     const auto senders = [](std::string_view letters) {
         std::string names;

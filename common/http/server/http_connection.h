@@ -54,6 +54,8 @@ class HTTPConnection : public IOHandler,
     // Accepts no further request. Closes an idle connection and an event stream at once, any other
     // after its response. The browser of an event stream connects again after `retry_ms`.
     void shut_down(std::int64_t retry_ms);
+    // Sends the response to the current request. Does nothing if no request waits for one.
+    void deliver(Response&& response);
 
     void on_io(std::uint32_t events) override;
 
@@ -87,7 +89,6 @@ class HTTPConnection : public IOHandler,
     void handle(JSONRequest&& request);
     void count_unread();
     void process_input();
-    void deliver(Response&& response);
     void deliver_stream(Response response);
     void end_chunks();
     void send(Response&& response);

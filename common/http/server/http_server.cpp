@@ -200,4 +200,8 @@ void HTTPServer::shut_down() {
     for (const auto& connection : connections()) connection->shut_down(retry_ms++);
 }
 
+void HTTPServer::answer_waiting(const Response& response) {
+    for (const auto& connection : connections()) connection->deliver(Response(response));
+}
+
 }  // namespace gavel

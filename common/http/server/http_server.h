@@ -33,6 +33,8 @@ class HTTPServer : public Listener {
     std::uint16_t port() const override { return port_; }
     std::size_t connection_count() const override { return connections_.size(); }
     void shut_down() override;
+    // Sends this response to each request that waits for its handler.
+    void answer_waiting(const Response& response);
 
   private:
     class ListeningSocket;

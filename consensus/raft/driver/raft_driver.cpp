@@ -430,7 +430,7 @@ void RaftDriver::save_finished(const std::shared_ptr<PersistBatch>& batch,
         recent_writes_.note(batch->entries.front().index, batch->entries.size(), duration_us);
     }
     if (result == RaftStorage::Result::failed) {
-        fail("the disk failed; the next start reads what is on it");
+        fail("a write to the log has failed; the next start reads what is on the disk");
         return;
     }
     const bool is_full = result == RaftStorage::Result::full;

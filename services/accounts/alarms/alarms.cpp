@@ -17,7 +17,8 @@ constexpr std::int64_t alarm_reminder_s = 86'400;
 constexpr std::size_t max_alarms = 100;  // further problems are left out
 
 bool is_urgent(const Alarms::Problem& problem) {
-    return problem.code == "disk_full" || problem.code == "node_disk_full";
+    return problem.code == "disk_full" || problem.code == "node_disk_full" ||
+           problem.code == "data_replaced" || problem.code == "node_data_replaced";
 }
 
 }  // namespace

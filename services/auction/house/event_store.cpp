@@ -12,6 +12,7 @@
 #include "common/logging/logging.h"
 #include "common/storage/compression.h"
 #include "common/storage/files.h"
+#include "common/storage/held_files.h"
 #include "common/storage/schema.h"
 #include "services/contract/limits.h"
 
@@ -173,7 +174,7 @@ void EventStore::open() {
     make_private(path_);
     database_->execute("PRAGMA journal_mode=WAL");
     database_->execute("PRAGMA synchronous=NORMAL");
-    database_->execute("PRAGMA wal_autocheckpoint=" + std::to_string(limits::view_merge_pages));
+    HeldFiles::hold(*database_, static_cast<int>(limits::view_merge_pages));
     if (is_new) create_tables();
     events_schema.upgrade(*database_);
     if (database_->query_text("SELECT value FROM meta WHERE key = 'log_id'") != log_id_) {

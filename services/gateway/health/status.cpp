@@ -47,6 +47,11 @@ json find_in(const json& list, Predicate fits) {
     return found == list.end() ? json() : *found;
 }
 
+bool has_replaced_data(const SharedProbe::Answer& answer) {
+    return answer.status == 503 &&
+           text_member(try_parse_json(answer.body), "code") == data_replaced_code;
+}
+
 json describe_node(const std::string& address, const json& status, const json& leader,
                    const json& members) {
     json node = {{"url", address}, {"reachable", status.is_object()}, {"role", nullptr}};
@@ -192,8 +197,10 @@ Task<> ClusterStatus::probe() {
 void ClusterStatus::add_facts(HealthFacts& facts) {
     facts.nodes.clear();
     facts.lost_machines.clear();
-    const auto add_node = [&facts](json status) -> HealthFacts::Node& {
+    const auto add_node = [&facts](const SharedProbe::Answer& answer) -> HealthFacts::Node& {
+        json status = answer.object();
         HealthFacts::Node& node = facts.nodes.emplace_back();
+        node.has_replaced_data = has_replaced_data(answer);
         node.answers = status.is_object();
         node.is_leader = status["role"] == "leader";
         node.knows_leader = status["leader_id"].is_number();
@@ -206,7 +213,7 @@ void ClusterStatus::add_facts(HealthFacts& facts) {
         return node;
     };
     if (nodes_.empty()) {
-        HealthFacts::Node& only = add_node(answers_.front().object());
+        HealthFacts::Node& only = add_node(answers_.front());
         // A service with its log in memory has no such route.
         if (answers_.front().status == 404) only.answers = only.is_leader = true;
         return;
@@ -217,7 +224,7 @@ void ClusterStatus::add_facts(HealthFacts& facts) {
         const json& described = cluster["nodes"][i];
         const json& id = described["node_id"];
         const std::string& address = nodes_[i].address;
-        HealthFacts::Node& node = add_node(answers_[2 * i].object());
+        HealthFacts::Node& node = add_node(answers_[2 * i]);
         earlier_names.try_emplace(address, address);
         node.name = names_[address] = id.is_null() ? earlier_names[address] : json_text(id);
         node.is_voter = described["voter"] != false;
@@ -319,7 +326,8 @@ Task<std::vector<HealthFacts::Service>> GatewayStatus::probe() {
         const Service& service = parts_.services[i];
         if (!service.is_configured) continue;
         const bool is_ready = answers[i].ok() && answers[i].object()["connected"] != false;
-        found.push_back({service.name, answers[i].status != 0, is_ready});
+        found.push_back(
+            {service.name, answers[i].status != 0, is_ready, has_replaced_data(answers[i])});
     }
     co_return found;
 }

@@ -31,6 +31,9 @@ std::optional<HealthProblem> obstacle_of_log(const HealthFacts& facts) {
     if (answering >= needed && answering - hung < needed) return HealthProblem{"disk_hangs"};
     // Nodes that this gateway cannot reach may still reach each other.
     if (facts.is_leader_confirmed) return std::nullopt;
+    if (facts.nodes.size() == 1 && facts.nodes.front().has_replaced_data) {
+        return HealthProblem{data_replaced_code, "auction service"};
+    }
     if (answering == 0) return HealthProblem{"service_lost", "auction service"};
     if (answering < needed) return HealthProblem{"no_majority"};
     if (leader == nullptr && facts.has_database) return HealthProblem{"no_database"};
@@ -73,7 +76,9 @@ class HealthJudge {
         for (const auto& name : facts_.lost_machines) add({"node_lost", name});
         if (facts_.nodes.size() < 2) return;
         for (const auto& node : facts_.nodes) {
-            if (!node.answers) {
+            if (node.has_replaced_data) {
+                add({"node_data_replaced", node.name});
+            } else if (!node.answers) {
                 add({"node_lost", node.name});
             } else if (node.has_full_disk) {
                 add({"node_disk_full", node.name});
@@ -90,7 +95,9 @@ class HealthJudge {
     // service.
     void check_services() {
         for (const auto& service : facts_.services) {
-            if (!service.answers) {
+            if (service.has_replaced_data) {
+                add({data_replaced_code, service.name});
+            } else if (!service.answers) {
                 add({"service_lost", service.name});
             } else if (!service.is_ready && verdict_.is_log_writable) {
                 add({"service_not_ready", service.name});

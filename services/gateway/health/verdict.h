@@ -16,6 +16,9 @@ enum class HealthState : std::uint8_t {
 };
 inline constexpr std::array health_state_names = {"ok", "degraded", "down"};
 
+// A problem of the verdict, and the code of the 503 of a process whose files were replaced.
+inline constexpr const char* data_replaced_code = "data_replaced";
+
 // docs/operators/troubleshooting.md lists the codes and their subjects.
 struct HealthProblem {
     std::string code;
@@ -34,11 +37,13 @@ struct HealthFacts {
         bool knows_leader = false;
         bool has_full_disk = false;
         bool has_hung_disk = false;
+        bool has_replaced_data = false;  // it does not count as answering
     };
     struct Service {
         std::string name;
         bool answers = false;
         bool is_ready = false;  // it can serve, and is connected to the log
+        bool has_replaced_data = false;
     };
     // A provider that is not configured is `fine`.
     enum class Provider : std::uint8_t { fine, failing, unknown };

@@ -7,6 +7,7 @@ import { texts } from '../../texts/staff_texts.js';
 const NODES = 'troubleshooting.html#a-cluster-has-lost-machines';
 const SERVICES = 'troubleshooting.html#a-service-has-stopped';
 const DISK = 'troubleshooting.html#the-server-does-not-start-or-is-not-ready';
+const DATA = 'troubleshooting.html#the-data-folder-was-replaced';
 const RESTORE = 'restore.html#confirming-the-restore';
 const OFF_SITE = 'backup.html#watching-the-copy';
 const ANY = 'troubleshooting.html#problems-of-the-verdict';
@@ -44,6 +45,8 @@ export function wordsForProblem(problem) {
     no_database: [texts.health.noDatabase, texts.health.withoutLog, SERVICES],
     disk_full: [texts.health.diskFull, texts.health.withoutLog, DISK],
     disk_hangs: [texts.health.diskHangs, texts.health.withoutLog, ANY],
+    data_replaced: [texts.health.dataReplaced({ name }), loss, DATA],
+    node_data_replaced: [texts.health.nodeDataReplaced({ name }), texts.health.lessReserve, DATA],
     no_coordinator: [texts.health.noCoordinator, texts.health.withoutCoordinators, SERVICES],
     service_lost: [texts.health.serviceLost({ name }), loss, SERVICES],
     service_not_ready: [texts.health.serviceNotReady({ name }), loss, SERVICES],
