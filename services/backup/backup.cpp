@@ -23,6 +23,8 @@
 #include "services/auction/proofs/hash_chain.h"
 #include "services/backup/backup_check.h"
 #include "services/backup/backup_folder.h"
+#include "services/backup/backup_refusal.h"
+#include "services/backup/older_backups.h"
 #include "services/backup/origin/backup_origin.h"
 #include "services/backup/service_copies.h"
 #include "services/contract/generations.h"
@@ -53,14 +55,15 @@ class BackupRun {
     // The log is copied after the databases, so it has everything that they refer to. It ends at
     // the entry at which the book names exactly the copied people.
     std::string run() {
-        before_ = folder_.read().value_or(Backup());
-        check_kept_files();
+        before_ = read_last_backup();
         backup_ = before_;
         ++backup_.number;
         backup_.written_by = version_;
         backup_.setting_names = setting_names_;
-        backup_.time = utc_text(LinuxHost().wall_clock_us() / 1'000'000, "%Y-%m-%dT%H:%M:%SZ");
+        backup_.time = utc_text(now_s_, "%Y-%m-%dT%H:%M:%SZ");
         find_log();
+        check_kept_files();
+        require_room_for_backup(folder_.path(), 0);
         if (std::ranges::count(setting_names_, "ACCESS") == 0 && origin_.requires_accounts()) {
             backup_.setting_names.emplace_back("ACCESS");
         }
@@ -78,6 +81,8 @@ class BackupRun {
             throw std::runtime_error("the backup in " + folder_.path() + " was made" + lost + kept);
         }
         origin_.report_backup();
+        const std::string removed =
+            is_quick_ ? "" : remove_expired_upgrade_backups(folder_, now_s_);
         const bool has_gap = backup_.earlier.size() > before_.earlier.size();
         return "saved " + std::to_string(backup_.end.index - before_.end.index) +
                " new log entries, " + std::to_string(backup_.end.index) + " in all, " +
@@ -87,7 +92,7 @@ class BackupRun {
                           "older ones are in " +
                               folder_.path_of(backup_.earlier.back())
                         : "") +
-               kept;
+               kept + removed;
     }
 
     // After run(): deletes the entries that the backup has from the log of each node.
@@ -104,6 +109,15 @@ class BackupRun {
     }
 
   private:
+    // Without their list, the files of a backup would be deleted as those of an interrupted one.
+    Backup read_last_backup() const {
+        if (auto backup = folder_.read()) return std::move(*backup);
+        if (folder_.read_numbered_lists().empty()) return {};
+        throw BackupDamaged(folder_.path() +
+                            " has a backup without its backup.json; keep it, and back up into "
+                            "another folder");
+    }
+
     // The files whose content the new backup takes over. It replaces the others.
     void check_kept_files() const {
         for (const auto& file : before_.log) check_kept(file);
@@ -134,15 +148,12 @@ class BackupRun {
                    std::min(file.bytes / database_bytes_per_second, max_database_age_seconds));
     }
 
-    // An earlier release cannot read what this one adds, and its last backup is the way back from
-    // an upgrade. Returns the end of a sentence.
+    // Returns the end of a sentence.
     std::string keep_backup_of_other_release() const {
         if (before_.number == 0 || before_.written_by == version_) return "";
-        const BackupFolder kept(
-            folder_.path_of(before_upgrade_prefix + std::to_string(before_.number)));
-        folder_.clone_to(kept);
         return "; another release wrote the backup of " + before_.time +
-               ", which stays unchanged in " + kept.path() + " until you delete it";
+               ", which stays unchanged in " + keep_backup_before_upgrade(folder_, now_s_) +
+               " for at least 30 days";
     }
 
     // Checks that the log is the one in the folder.
@@ -168,11 +179,15 @@ class BackupRun {
     // Without a new copy of these two databases, that of the last backup stays.
     void copy_accounts() {
         const std::string name = new_name("accounts", ".db");
-        if (origin_.copy_accounts(folder_.path_of(name))) {
-            backup_.copies["accounts"] = folder_.describe(name);
-        } else if (before_.copies.contains("accounts")) {
-            folder_.check(before_.copies.at("accounts"));
+        const auto saved = before_.copies.find("accounts");
+        if (!origin_.copy_accounts(folder_.path_of(name))) {
+            if (saved != before_.copies.end()) folder_.check(saved->second);
+            return;
         }
+        if (saved != before_.copies.end() && folder_.is_intact(saved->second)) {
+            keep_audit_rows(path_in(before_, "accounts"), folder_.path_of(name), now_s_);
+        }
+        backup_.copies["accounts"] = folder_.describe(name);
     }
 
     void copy_history() {
@@ -359,13 +374,15 @@ class BackupRun {
     }
 
     [[noreturn]] void refuse_folder(const std::string& why) const {
-        throw std::runtime_error(folder_.path() + " " + why +
-                                 "; keep it, and back up into another folder");
+        throw BackupRefused(
+            BackupRefused::Reason::other_history,
+            folder_.path() + " " + why + "; keep it, and back up into another folder");
     }
 
     const std::string version_;
     const std::vector<std::string> setting_names_;
     const bool is_quick_;
+    const std::int64_t now_s_ = LinuxHost().wall_clock_us() / 1'000'000;
     const BackupFolder folder_;
     const BackupImages images_;
     std::size_t new_images_ = 0;
@@ -394,12 +411,34 @@ FileLock wait_for_backup_lock(const std::string& folder) {
     }
 }
 
+std::set<std::filesystem::path> files_of_backup(const std::string& folder) {
+    std::set<std::filesystem::path> files;
+    for (const std::string& place : {folder, folder + "/images"}) {
+        std::error_code missing;
+        for (const auto& entry : std::filesystem::directory_iterator(place, missing)) {
+            if (place != folder || is_part_of_backup(entry.path().filename())) {
+                files.insert(entry.path());
+            }
+        }
+    }
+    return files;
+}
+
 std::string run_backup(BackupOrigin& origin, const BackupOptions& options) {
     const FileLock lock = wait_for_backup_lock(options.folder);
     [[maybe_unused]] const int priority = ::nice(bids_first);
     BackupRun backup(origin, options);
-    const std::string done = backup.run();
-    return options.prunes ? done + backup.prune() : done;
+    const auto present = files_of_backup(options.folder);
+    try {
+        const std::string done = backup.run();
+        return options.prunes ? done + backup.prune() : done;
+    } catch (const BackupRefused&) {
+        // The files of the unfinished backup would occupy the room that the server has left.
+        for (const auto& file : files_of_backup(options.folder)) {
+            if (!present.contains(file)) std::filesystem::remove_all(file);
+        }
+        throw;
+    }
 }
 
 }  // namespace

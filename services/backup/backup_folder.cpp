@@ -17,6 +17,7 @@
 #include "common/storage/files.h"
 #include "services/auction/attachments/image_store.h"
 #include "services/auction/proofs/hash_chain.h"
+#include "services/backup/backup_refusal.h"
 #include "services/contract/limits.h"
 
 // A file of the log is a sequence of Zstandard frames (RFC 8878) with entries, as in write_entry().
@@ -85,13 +86,19 @@ std::string padded_index(std::uint64_t index) {
     return number;
 }
 
+void copy_within_room(const std::string& from, const std::string& to) {
+    require_room_for_backup(std::filesystem::path(from).parent_path(),
+                            std::filesystem::file_size(from));
+    copy_durably(from, to);
+}
+
 // Skips a missing file: a check of the backup names it.
 void link_or_copy(const std::string& from, const std::string& to) {
     if (!std::filesystem::exists(from)) return;
     remove_file(to);  // of an interrupted backup
     std::error_code error;
     std::filesystem::create_hard_link(from, to, error);
-    if (error) copy_durably(from, to);
+    if (error) copy_within_room(from, to);
 }
 
 }  // namespace
@@ -230,7 +237,7 @@ void BackupFolder::set_log_aside(Backup& backup) const {
     part.earlier.clear();
     std::erase_if(part.copies,
                   [](const auto& copy) { return copy.first != "state" && copy.first != "events"; });
-    for (const auto& file : names_in(part)) copy_durably(path_of(file), aside.path_of(file));
+    for (const auto& file : names_in(part)) copy_within_room(path_of(file), aside.path_of(file));
     aside.complete(part);
     backup.earlier.push_back(name);
     backup.log.clear();
@@ -352,6 +359,7 @@ void BackupLogWriter::save() {
         backup_.log.pop_back();
     }
     const std::string name = "log-" + padded_index(backup_.end.index) + ".zst";
+    require_room_for_backup(folder_.path(), file_.size());
     write_private_file(folder_.path_of(name), file_);
     backup_.log.push_back({name, file_.size(), sha256_text(file_)});
     file_.clear();
@@ -403,6 +411,7 @@ std::set<Digest> BackupImages::list() const {
 
 void BackupImages::add(const Digest& sha256, const std::string& bytes) const {
     make_folder(folder_);
+    require_room_for_backup(folder_, bytes.size());
     write_private_file(path_of(sha256), bytes);
 }
 

@@ -12,7 +12,8 @@ struct Diagnosis {
 };
 
 namespace limits {
-// A failed backup on a disk with less free space is reported as a full disk.
+// A backup leaves this much of a disk free, or a quarter of a small one. A failed backup on a disk
+// with less free space is reported as a full disk.
 inline constexpr std::uintmax_t backup_room_bytes = 64'000'000;
 }  // namespace limits
 

@@ -42,6 +42,7 @@
 #include "services/auction/proofs/proof_check.h"
 #include "services/backup/backup.h"
 #include "services/backup/backup_archive.h"
+#include "services/backup/backup_refusal.h"
 #include "services/backup/off_site/snapshots.h"
 #include "services/backup/restore/restore_command.h"
 #include "services/backup/schedule/backup_user.h"
@@ -511,12 +512,20 @@ int run(std::vector<std::string> arguments) {
         ->allow_extra_args(false);
 
     task = "Commands for backups";
+    bool is_for_schedule = false;
     command = add("backup", "write a backup of a running server, or add to it what is new", [&] {
-        const std::string done =
-            verifies ? verify_folder_or_archive(folder)
-                     : backup({folder, version_text(), prunes, {}, is_quick}, is_offline);
-        if (!is_quiet) std::cout << done << "\n";
+        try {
+            const std::string done =
+                verifies ? verify_folder_or_archive(folder)
+                         : backup({folder, version_text(), prunes, {}, is_quick}, is_offline);
+            if (!is_quiet) std::cout << done << "\n";
+        } catch (const BackupRefused& refusal) {
+            if (!is_for_schedule) throw;
+            std::cerr << "gavel: " << refusal.what() << "\n";
+            status = static_cast<int>(refusal.reason());
+        }
     });
+    command->add_flag("--for-schedule", is_for_schedule)->group("");  // not in the help
     command->add_option("DIR", folder, "the folder of the backup")->required();
     command->add_flag("--quiet", is_quiet, "print only errors");
     command->add_flag("--prune", prunes,

@@ -88,8 +88,11 @@ std::vector<SettingRow> make_setting_table() {
          [](In in, Settings& to) { to.data_dir = in.text; }});
 
     add({"BACKUP_DIR", Topic::backups,
-         "folder for scheduled backups, without SERVICE or for backup_service", none,
-         [](In in, Settings& to) { to.backup_dir = in.text; }, on_page(setup_part::machine)});
+         "folder for scheduled backups, or off; without SERVICE or for backup_service",
+         described("with accounts or a sale, /var/backups/gavel for the package, and else "
+                   "scheduled-backup in DATA_DIR"),
+         [](In in, Settings& to) { to.backup_dir = in.text == "off" ? "" : in.text; },
+         on_page(setup_part::machine)});
     add({"BACKUP_INTERVAL_SECONDS", Topic::backups, "least time between two scheduled backups",
          described("15 with BACKUP_REPOSITORY, and while lots are about to end; else 3600"),
          [](In in, Settings& to) { if (in.is_set) to.backup_interval_s = in.number(1, 86'400); },

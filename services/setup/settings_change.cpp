@@ -45,8 +45,9 @@ std::string checked_setting_value(const std::string& name, const nlohmann::json&
         throw invalid_field("FRONTEND_BIND_ADDRESS",
                             "FRONTEND_BIND_ADDRESS must be 127.0.0.1 or 0.0.0.0");
     }
-    if (name == "BACKUP_DIR" && !value.starts_with('/')) {
-        throw invalid_field("BACKUP_DIR", "BACKUP_DIR must begin with /, as in /var/backups/gavel");
+    if (name == "BACKUP_DIR" && value != "off" && !value.starts_with('/')) {
+        throw invalid_field("BACKUP_DIR",
+                            "BACKUP_DIR must be off, or begin with /, as in /var/backups/gavel");
     }
     // Reject such a URL here, because the error message at startup would quote it, including any
     // password in it.

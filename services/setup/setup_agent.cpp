@@ -8,6 +8,7 @@
 #include "common/http/invalid_field.h"
 #include "common/metrics/metrics_page.h"
 #include "services/accounts/mails/recipient.h"
+#include "services/auction/api/house_setup_handler.h"
 #include "services/backup/off_site/off_site_error.h"
 #include "services/backup/off_site/repository.h"
 #include "services/backup/schedule/backup_place.h"
@@ -40,6 +41,11 @@ std::string digest_of_part(SetupPart part, const Environment& environment, const
     return sha256_text(lines);
 }
 
+bool has_house_to_back_up(const AuctionNode* node) {
+    return node != nullptr && node->house() != nullptr &&
+           auction::needs_backups(node->house()->live().book());
+}
+
 HTTPError still_starting() {
     return {503, "the server is starting, try again", {{"Retry-After", "1"}}};
 }
@@ -70,8 +76,11 @@ SetupAgent::SetupAgent(const Parts& parts)
         const auto is_responsible = [node = parts.node] {
             return node == nullptr || node->leads();
         };
-        backups_ = std::make_unique<BackupSchedule>(
-            BackupSchedule::Parts{parts.host, parts.house, parts.auctions, is_responsible});
+        std::function<bool()> needs_backups;
+        if (parts.node != nullptr)
+            needs_backups = std::bind_front(has_house_to_back_up, parts.node);
+        backups_ = std::make_unique<BackupSchedule>(BackupSchedule::Parts{
+            parts.host, parts.house, parts.auctions, is_responsible, needs_backups});
     } else if (settings.runs(Service::gateway) && !settings.backup_dir.empty() &&
                !settings.backup_url) {
         service_logger("gavel")->warn(
@@ -111,6 +120,7 @@ SetupReport SetupAgent::report() {
     const HouseSettings& house = parts_.house;
     SetupReport report{.revision = house.revision(),
                        .leads = parts_.node != nullptr && parts_.node->leads(),
+                       .needs_backups = has_house_to_back_up(parts_.node),
                        .alive_s = outages_ ? outages_->alive_s() : 0,
                        .failure = house.failure(),
                        .settings = describe_settings(house.environment()),
@@ -190,7 +200,7 @@ Task<Response> SetupAgent::test_repository(OffSiteSettings tried) {
 // The current backup folder is not required to be empty, because it may contain the files of an
 // interrupted first backup.
 SetupAgent::Test SetupAgent::test_of_folder(const std::string& folder) const {
-    if (folder == parts_.house.backup_folder() || parts_.node == nullptr) {
+    if ((backups_ && folder == backups_->folder()) || parts_.node == nullptr) {
         return [folder](const std::stop_token&) { return test_backup_folder(folder); };
     }
     if (parts_.node->house() == nullptr) throw still_starting();
@@ -221,7 +231,7 @@ Task<Response> SetupAgent::run_test(Test work) {
 }
 
 Response SetupAgent::back_up_now(const JSONRequest&) {
-    if (backups_ == nullptr || !parts_.house.makes_backups()) {
+    if (backups_ == nullptr || !backups_->makes_backups()) {
         throw HTTPError(409, "BACKUP_DIR is not set");
     }
     backups_->request();

@@ -16,6 +16,7 @@ constexpr std::array source_names{"environment", "file", "page", "default"};
 void each_report_member(auto& report, const auto& visit) {
     visit("revision", report.revision);
     visit("leads", report.leads);
+    visit("needs_backups", report.needs_backups);
     visit("alive_at", report.alive_s);
     visit("digests", report.digests);
     visit("disputed_parts", report.disputed_parts);
@@ -83,7 +84,8 @@ std::optional<SetupReport> SetupReport::from_json(const nlohmann::json& object) 
     if (!object.is_object()) return std::nullopt;
     SetupReport report;
     nlohmann::json whole = object;
-    whole.emplace("off_site", nullptr);  // a process before format 29 does not send it
+    whole.emplace("off_site", nullptr);     // a process before format 29 does not send it
+    whole.emplace("needs_backups", false);  // nor does one before format 36 send this
     try {
         each_report_member(report,
                            [&](const char* name, auto& value) { whole.at(name).get_to(value); });
@@ -112,6 +114,11 @@ const SetupReport& SetupReports::speaking_for(SetupPart part) const {
 
 const SetupReport& SetupReports::speaking_for_setting(const std::string& name) const {
     return speaking_for(name == "BACKUP_DIR" ? setup_part::backup : page_setting(name).part);
+}
+
+bool SetupReports::lacks_backups() const {
+    return std::ranges::any_of(all, &SetupReport::needs_backups) &&
+           responsible_for(setup_part::backup) == nullptr;
 }
 
 bool SetupReports::lacks_off_site_copier() const {

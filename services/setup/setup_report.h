@@ -18,7 +18,8 @@ struct SetupReport {
     std::string process = {};    // its name in Status; the receiver sets it
     std::uint64_t revision = 0;  // see HouseSettings
     bool leads = false;
-    std::int64_t alive_s = 0;  // see OutageWatch
+    bool needs_backups = false;  // only a node knows; see auction::needs_backups()
+    std::int64_t alive_s = 0;    // see OutageWatch
     // For each part that the process uses, a text that is equal for equal settings. It can be the
     // hash of a password, so it must not reach a client.
     std::map<std::string, std::string> digests = {};
@@ -49,6 +50,8 @@ struct SetupReports {
     // The same, or else the gateway's own process.
     const SetupReport& speaking_for(SetupPart part) const;
     const SetupReport& speaking_for_setting(const std::string& name) const;
+    // The house needs backups, but no process that can make them has answered.
+    bool lacks_backups() const;
     // A repository is set, but no process that can copy to it has answered.
     bool lacks_off_site_copier() const;
     // A list of {code, subject} for the verdict on health.

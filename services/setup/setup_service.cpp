@@ -270,6 +270,8 @@ Task<Response> SetupService::list_problems() {
         const bool answers = reports.responsible_for(setup_part::backup) != nullptr;
         found["backup_service"] = answers;
         if (!answers) add("backup_service_lost");
+    } else if (reports.lacks_backups() && parts_.house.environment().find("BACKUP_DIR") != "off") {
+        add("no_backups");
     }
     co_return JSONResponse(200, found);
 }
@@ -383,7 +385,9 @@ Task<Response> SetupService::change(JSONRequest request) {
     co_await parts_.house.refresh();
     SetupReports reports = co_await ask_processes();
     const auto folder = checked_change(wanted, reports).find("BACKUP_DIR");
-    if (folder && wanted.contains("BACKUP_DIR")) co_await require_backup_folder(*folder);
+    if (folder && *folder != "off" && wanted.contains("BACKUP_DIR")) {
+        co_await require_backup_folder(*folder);
+    }
     co_return co_await save(wanted, std::move(reports));
 }
 

@@ -26,6 +26,9 @@ DELIBERATE = [
     Deliberate("0.8", "Confirming a restore",
                r"gateway POST /api/restore/confirm status: was 200, is \{'status': 422, "
                r".*'gavel-error': 'key_reused'", oldest="0.6"),
+    Deliberate("0.8", "Backups are on by default",
+               r"gateway GET /api/setup json\.backup: was None, is \{.*/scheduled-backup'",
+               oldest="0.5"),
 
     # A lot had the time of its bill's last payment, and now has that of its own.
     *(Deliberate("0.7", "Paid lots", change, oldest="0.4") for change in (

@@ -54,13 +54,11 @@ TEST_CASE("house: a file that disagrees stays until an operator chooses, and the
         CHECK(house.adopt(first) == SettingValues{{"BACKUP_DIR", "/saved"}});
         CHECK(house.adopt(second) == SettingValues{{"MAIL_URL", "b"}});
         CHECK(house.values() == SettingValues{{"MAIL_URL", "a"}, {"STRIPE_SECRET_KEY", "k"}});
-        CHECK(house.setup.wants_backups);
     }
     house.choose({{"MAIL_URL", ""}});
     CHECK(house.adopt(second).empty());
     CHECK_FALSE(house.values().contains("MAIL_URL"));
     CHECK(house.adopt({{"BACKUP_DIR", ""}}).empty());
-    CHECK_FALSE(house.setup.wants_backups);
 }
 
 TEST_CASE("house: each step of the secret's replacement opens what its neighbours have sealed") {

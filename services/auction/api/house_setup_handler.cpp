@@ -77,10 +77,13 @@ class HouseSetupHandler : public JSONRequestHandler {
         const auto closed = std::ranges::count_if(book().sales().all(), [](const auto& entry) {
             return entry.second.state == SaleState::closed;
         });
+        const bool is_durable = attachments_.setup_state().value_or(SetupState()).is_durable;
         // A node that still applies its log may not have reached the entry that begins a wait.
         return JSONResponse(200, {{"index", book().last_index()},
                                   {"closed_sales", closed},
                                   {"is_busy", is_busy()},
+                                  {"needs_backups", is_durable && needs_backups(book())},
+                                  {"people_version", book().accounts().people_version()},
                                   {"log_id", house_.is_current() ? house_.log_id() : ""},
                                   {"generations", book().generations()},
                                   {"restore_waiting", waits_for_operator(book())}});
@@ -186,6 +189,10 @@ class HouseSetupHandler : public JSONRequestHandler {
 };
 
 }  // namespace
+
+bool needs_backups(const AuctionBook& book) {
+    return book.accounts().last() > 0 || !book.sales().all().empty();
+}
 
 std::unique_ptr<JSONRequestHandler> house_setup_handler(Attachments& attachments,
                                                         const People& people) {

@@ -9,7 +9,11 @@ class JSONRequestHandler;
 namespace gavel::auction {
 
 class Attachments;
+class AuctionBook;
 class People;
+
+// The house has accounts or a sale, so it is backed up without a setting.
+bool needs_backups(const AuctionBook& book);
 
 // The routes by which other services read and change the settings of the house:
 //

@@ -1,5 +1,6 @@
 #include <chrono>
 #include <exception>
+#include <filesystem>
 #include <optional>
 #include <set>
 #include <stdexcept>
@@ -14,6 +15,7 @@
 #include "common/http/tls/cluster_tls.h"
 #include "common/storage/files.h"
 #include "consensus/raft/driver/peer_links.h"
+#include "services/backup/backup_refusal.h"
 #include "services/backup/origin/backup_origin.h"
 #include "services/contract/limits.h"
 #include "services/contract/stored_view.h"
@@ -27,11 +29,28 @@ constexpr std::int64_t answer_timeout_ms = limits::response_timeout_ms + 5'000;
 constexpr int max_rounds = 20;  // each round asks all nodes; enough to outlast an election
 constexpr std::chrono::milliseconds pause_between_rounds{500};
 
+// A file of the backup, which stops growing before it fills the disk.
+class DownloadedFile {
+  public:
+    explicit DownloadedFile(const std::string& path)
+        : folder_(std::filesystem::path(path).parent_path()), file_(path) {}
+
+    void write(std::string_view bytes) {
+        require_room_for_backup(folder_, bytes.size());
+        file_.write(bytes);
+    }
+    void commit() { file_.commit(); }
+
+  private:
+    const std::string folder_;
+    FileWriter file_;
+};
+
 // Writes the body of a response to a file. Calls `done` once: with false when the response was
 // broken off, or could not be written.
 class FileSink : public StreamSink {
   public:
-    FileSink(Scheduler& loop, FileWriter& file, std::exception_ptr& error,
+    FileSink(Scheduler& loop, DownloadedFile& file, std::exception_ptr& error,
              std::function<void(bool is_complete)> done)
         : loop_(loop), file_(file), error_(error), done_(std::move(done)) {
         watch();
@@ -64,7 +83,7 @@ class FileSink : public StreamSink {
     }
 
     Scheduler& loop_;
-    FileWriter& file_;
+    DownloadedFile& file_;
     std::exception_ptr& error_;
     std::function<void(bool is_complete)> done_;
     TimerId stall_;
@@ -78,7 +97,7 @@ struct ClusterAccess {
 
 // Sends a request and waits for the response. If `file` is not null, the body is written to it.
 ServiceResult ask(const ServiceURL& url, ClusterAccess& access, const std::string& target,
-                  FileWriter* file, const char* method = "GET") {
+                  DownloadedFile* file, const char* method = "GET") {
     LinuxHost host(access.tls);
     AuthenticatedServiceClient client(host.connect(url), access.secret);
     ServiceRequest request;
@@ -145,7 +164,7 @@ class BackedUpService {
             bool is_full = false;
             for (std::size_t tries = 0; tries < urls_.size(); ++tries) {
                 const ServiceURL& url = urls_[first_];
-                std::optional<FileWriter> file;
+                std::optional<DownloadedFile> file;
                 if (!path.empty()) file.emplace(path);
                 auto result = ask(url, access_, target, file ? &*file : nullptr);
                 const int status = result.ok() ? result.response.status : 0;

@@ -14,10 +14,10 @@ bool BackupPace::is_busy(std::int64_t now_s) const {
     return !has_passed(limits::stays_busy_seconds, busy_s_, now_s);
 }
 
-std::int64_t BackupPace::interval_s(std::optional<std::int64_t> chosen_s, bool copies_off_site,
+std::int64_t BackupPace::interval_s(std::optional<std::int64_t> chosen_s, bool is_urgent,
                                     std::int64_t now_s) const {
-    return chosen_s.value_or(copies_off_site || is_busy(now_s) ? limits::fast_backup_seconds
-                                                               : limits::slow_backup_seconds);
+    return chosen_s.value_or(is_urgent || is_busy(now_s) ? limits::fast_backup_seconds
+                                                         : limits::slow_backup_seconds);
 }
 
 // One expensive run, such as the first or one with many new pictures, must not leave the next

@@ -15,8 +15,8 @@ class BackupPace {
     bool is_busy(std::int64_t now_s) const;
 
     // From the beginning of one run to that of the next, while the house changes. `chosen_s` is
-    // BACKUP_INTERVAL_SECONDS.
-    std::int64_t interval_s(std::optional<std::int64_t> chosen_s, bool copies_off_site,
+    // BACKUP_INTERVAL_SECONDS. `is_urgent` gives a quiet house the pace of a busy one.
+    std::int64_t interval_s(std::optional<std::int64_t> chosen_s, bool is_urgent,
                             std::int64_t now_s) const;
 
     void note_run(std::int64_t began_s, std::int64_t cpu_us);

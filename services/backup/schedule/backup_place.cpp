@@ -7,6 +7,8 @@
 
 #include <cerrno>
 #include <filesystem>
+#include <set>
+#include <string_view>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -18,9 +20,19 @@
 #include "common/storage/exclusive_database.h"
 #include "services/backup/backup.h"
 #include "services/backup/backup_folder.h"
+#include "services/backup/backup_refusal.h"
+#include "services/backup/older_backups.h"
 
 namespace gavel {
 namespace {
+
+constexpr const char* folder_of_package = "/var/backups/gavel";
+constexpr std::string_view state_of_package = "/var/lib/gavel";
+constexpr std::size_t max_printed_bytes = 1'000'000;  // by a quiet backup
+
+std::string backup_folder_in(const std::string& data_dir) {
+    return std::filesystem::absolute(data_dir + "/scheduled-backup").lexically_normal();
+}
 
 Diagnosis diagnosis_of_write(const std::string& folder, int error) {
     const char* cause = "other";
@@ -82,6 +94,29 @@ OwnBackup attempt_own_backup(BackupCommand& command, bool checks_everything) {
 
 bool is_sandboxed() {
     return std::getenv("STATE_DIRECTORY") != nullptr;
+}
+
+std::string default_backup_folder(const std::string& data_dir) {
+    const char* const state = std::getenv("STATE_DIRECTORY");
+    const bool is_package = state != nullptr && state == state_of_package;
+    return is_package && ::access(folder_of_package, W_OK) == 0 ? folder_of_package
+                                                                : backup_folder_in(data_dir);
+}
+
+void remove_unused_default_backups(const std::string& data_dir, const std::string& current_folder,
+                                   std::int64_t now_s) {
+    for (const auto& folder :
+         std::set{default_backup_folder(data_dir), backup_folder_in(data_dir)}) {
+        if (folder == current_folder || number_of_backup(folder) == 0) continue;
+        try {
+            const FileLock lock = lock_backup(folder);
+            if (remove_expired_backup(BackupFolder(folder), BackupFolder(current_folder), now_s)) {
+                service_logger("gavel")->info("deleted the outdated backup in {}", folder);
+            }
+        } catch (const std::runtime_error& error) {
+            service_logger("gavel")->warn("cannot delete {}: {}", folder, error.what());
+        }
+    }
 }
 
 bool is_temporary_folder(const std::string& folder) {
@@ -149,12 +184,25 @@ Diagnosis test_room_for_copy(const std::string& original, const std::string& dat
 }
 
 Diagnosis BackupCommand::run(const char* option, const char* cause_of_failure) {
-    std::vector<std::string> arguments{own_executable, "backup", "--quiet"};
+    std::vector<std::string> arguments{own_executable, "backup", "--quiet", "--for-schedule"};
     if (option != nullptr) arguments.emplace_back(option);
     arguments.insert(arguments.end(), {"--", folder_});
-    ProgramResult result = run_program(std::move(arguments), cancelled_);
+    // The command must end with a killed server, whose folder the operator may replace next.
+    Supervision supervision{.environment = {},
+                            .max_data_bytes = max_printed_bytes,
+                            .must_stop = [](int, const std::string&) { return false; }};
+    for (char** variable = environ; *variable != nullptr; ++variable) {
+        supervision.environment.emplace_back(*variable);
+    }
+    ProgramResult result = run_supervised(std::move(arguments), supervision, cancelled_);
     cpu_us_ += result.cpu_us;
     if (result.has_succeeded) return {};
+    if (result.exit_status == static_cast<int>(BackupRefused::Reason::no_room)) {
+        return {"disk_full", std::move(result.output)};
+    }
+    if (result.exit_status == static_cast<int>(BackupRefused::Reason::other_history)) {
+        return {"occupied", std::move(result.output)};
+    }
     // A command that could not start, or was killed, has found out nothing about the folder.
     return {result.exit_status == 1 ? cause_of_failure : "other", std::move(result.output)};
 }
@@ -162,8 +210,23 @@ Diagnosis BackupCommand::run(const char* option, const char* cause_of_failure) {
 Diagnosis BackupCommand::back_up(bool is_quick) {
     Diagnosis failure = run(is_quick ? "--quick" : nullptr, "other");
     // The command has removed its unfinished file, so a full disk may have a little room again.
-    if (!failure.cause.empty() && !has_room_for(0, folder_)) failure.cause = "disk_full";
+    if (failure.cause == "other" && !has_room_for(0, folder_)) failure.cause = "disk_full";
     return failure;
+}
+
+Diagnosis BackupCommand::set_aside_and_back_up() {
+    try {
+        const FileLock lock = lock_backup(folder_);
+        service_logger("gavel")->warn(
+            "the last backup is of another house, or has entries that this one lacks; it stays in "
+            "{} until you delete it",
+            set_entries_aside(folder_, [](const std::string& name) {
+                return is_part_of_backup(name) || name.starts_with(before_upgrade_prefix);
+            }));
+    } catch (const std::runtime_error& error) {
+        return {"other", error.what()};
+    }
+    return back_up(false);
 }
 
 Diagnosis BackupCommand::verify() {

@@ -17,6 +17,15 @@ class Host;
 // The process runs under the package's systemd unit, which makes most folders read-only.
 bool is_sandboxed();
 
+// Where a house is backed up if nobody has chosen a folder: /var/backups/gavel for the package's
+// service, and otherwise a subfolder of DATA_DIR.
+std::string default_backup_folder(const std::string& data_dir);
+
+// The default folder is no longer updated once another one is chosen. Deletes its backup when that
+// has expired (older_backups.h). Only logs a failure.
+void remove_unused_default_backups(const std::string& data_dir, const std::string& current_folder,
+                                   std::int64_t now_s);
+
 bool is_temporary_folder(const std::string& folder);
 
 // Creates the folder if necessary, and tries to write to it.
@@ -49,7 +58,10 @@ class BackupCommand {
         : folder_(std::move(folder)), cancelled_(std::move(cancelled)) {}
 
     // See BackupOptions::is_quick.
+    // The cause `occupied` means that the folder has the backup of another history.
     Diagnosis back_up(bool is_quick);
+    // Moves such a backup to a subfolder, and begins a new one.
+    Diagnosis set_aside_and_back_up();
     Diagnosis verify();
 
     const std::string& folder() const { return folder_; }

@@ -28,9 +28,10 @@ Diagnosis check_backup_drive(const BackupRecord& record) {
 
 // A house that waits after a restore may be a trial with the folder of the real house, which could
 // not continue a backup of the trial. Whether it waits is unknown until its log has been applied.
-bool may_write_backup(const BackupRecord& record, const HouseProgress& house) {
+bool may_write_backup(const BackupRecord& record, const HouseProgress& house,
+                      bool is_default_folder) {
     if (record.folder.empty() || house.is_restore_waiting) return false;
-    return !house.log_id.empty() || record.good_s != 0;
+    return !house.log_id.empty() || (record.good_s != 0 && !is_default_folder);
 }
 
 }  // namespace
@@ -43,25 +44,36 @@ struct BackupSchedule::Run {
     bool copies = false;
     bool verifies = false;
     bool is_quick = false;
+    bool is_default_folder = false;
+    std::uint64_t people_version = 0;
     std::int64_t cpu_us = 0;
     BackupRecord record = {};
+
+    // The default folder is created again if it is missing.
+    Diagnosis check_drive() const {
+        return is_default_folder ? Diagnosis() : check_backup_drive(record);
+    }
 
     // Blocks. Notes the outcome in `record`.
     void back_up(const std::stop_token& cancelled) {
         BackupCommand command(record.folder, cancelled);
         Diagnosis& failure = record.failure;
-        failure = check_backup_drive(record);
+        failure = check_drive();
         if (failure.cause.empty()) failure = test_backup_folder(record.folder);
         // The drive can be unmounted as soon as the backup has ended, so look it up before.
         const std::string mount_point = mount_point_of(record.folder);
         if (failure.cause.empty()) failure = command.back_up(is_quick);
+        // A chosen folder may belong to another server that still runs, so it stays as it is.
+        if (failure.cause == "occupied" && is_default_folder) {
+            failure = command.set_aside_and_back_up();
+        }
         // The other backups are rare, so their cost does not slow down the pace.
         if (is_quick) cpu_us = command.cpu_us();
         if (failure.cause.empty() && verifies) failure = command.verify();
         if (!failure.cause.empty()) {
             // If the drive was unmounted between two steps, the later one reports a misleading
             // cause.
-            const Diagnosis drive = check_backup_drive(record);
+            const Diagnosis drive = check_drive();
             if (!drive.cause.empty()) failure = drive;
             return;
         }
@@ -77,10 +89,26 @@ BackupSchedule::BackupSchedule(Parts parts)
     : parts_(std::move(parts)),
       record_path_(parts_.house.settings().data_dir + "/backups.json"),
       data_mount_point_(mount_point_of(parts_.house.settings().data_dir)),
+      default_folder_(default_backup_folder(parts_.house.settings().data_dir)),
       off_site_(parts_.host, parts_.house.settings().data_dir),
       listing_(parts_.host, parts_.auctions, parts_.house.settings().data_dir),
       thread_(parts_.host.make_thread("backups", {})) {
     tasks_.add(watch());
+}
+
+// Also true for BACKUP_DIR=off.
+bool BackupSchedule::has_chosen_folder() const {
+    return parts_.house.environment().find("BACKUP_DIR").has_value();
+}
+
+std::string BackupSchedule::folder() const {
+    if (has_chosen_folder()) return parts_.house.settings().backup_dir;
+    const bool is_needed = needed_since_s_ != 0 || (parts_.needs_backups && parts_.needs_backups());
+    return is_needed ? default_folder_ : "";
+}
+
+bool BackupSchedule::makes_backups() const {
+    return !folder().empty() || !parts_.house.settings().off_site.repository.empty();
 }
 
 void BackupSchedule::request() {
@@ -98,9 +126,9 @@ void BackupSchedule::stop() {
 void BackupSchedule::follow_settings() {
     off_site_.follow_settings(parts_.house.settings().off_site, parts_.is_responsible());
     if (!parts_.is_responsible()) listing_.stop();
-    const std::string folder = parts_.house.backup_folder();
-    if (folder == record_.folder) return;
-    record_ = BackupRecord::from_text(read_backup_record(parts_.host, record_path_), folder);
+    const std::string wanted = folder();
+    if (wanted == record_.folder) return;
+    record_ = BackupRecord::from_text(read_backup_record(parts_.host, record_path_), wanted);
 }
 
 Task<> BackupSchedule::watch() {
@@ -108,8 +136,8 @@ Task<> BackupSchedule::watch() {
         co_await pause_ms(parts_.host.loop(), schedule_check_ms);
         if (stop_.stop_requested()) co_return;
         follow_settings();
-        const bool has_work =
-            parts_.house.makes_backups() || (listing_.may_be_awaited() && parts_.is_responsible());
+        const bool has_work = makes_backups() || !parts_.needs_backups ||
+                              (listing_.may_be_awaited() && parts_.is_responsible());
         if (has_work && !is_asking_) tasks_.add(check());
     }
 }
@@ -119,11 +147,15 @@ Task<> BackupSchedule::check() {
     std::optional<HouseProgress> house = co_await ask_for_progress(parts_.auctions);
     is_asking_ = false;
     if (!house || stop_.stop_requested()) co_return;
+    if (house->needs_backups && needed_since_s_ == 0) {
+        needed_since_s_ = now_s();
+        follow_settings();
+    }
     // Until the settings are known, a repository from the page Setup would seem to be missing.
     if (!house->log_id.empty() && parts_.is_responsible() && parts_.house.is_known()) {
         listing_.follow(parts_.house.settings().off_site, *house, interval_s());
     }
-    if (!parts_.house.makes_backups()) co_return;
+    if (!makes_backups()) co_return;
     std::optional<Run> run = plan_run(std::move(*house));
     if (run) co_await carry_out(std::move(*run));
 }
@@ -144,7 +176,9 @@ std::optional<BackupSchedule::Run> BackupSchedule::plan_run(HouseProgress house)
     // so that the next closed sale still triggers a backup.
     record_.saved.closed_sales = std::min(record_.saved.closed_sales, house.closed_sales);
     const auto chosen_s = parts_.house.settings().backup_interval_s;
-    std::int64_t interval_s = pace_.interval_s(chosen_s, off_site_.is_active(), run.began_s);
+    // An erased name must soon leave the backup, too.
+    const bool is_urgent = off_site_.is_active() || house.people_version != saved_people_version_;
+    std::int64_t interval_s = pace_.interval_s(chosen_s, is_urgent, run.began_s);
     const bool may_write_off_site = !house.log_id.empty() && !listing_.precedes_copy(house);
     run.copies = may_write_off_site && off_site_.needs_copy(interval_s);
     if (may_write_off_site && !run.copies) off_site_.maintain();
@@ -160,12 +194,19 @@ std::optional<BackupSchedule::Run> BackupSchedule::plan_run(HouseProgress house)
         interval_s = chosen_s.value_or(limits::slow_backup_seconds);
     }
     const bool is_sound = record_.failures == 0;
-    const bool is_due = is_requested || (run.copies && is_sound) ||
-                        record_.needs_run(run.house, run.began_s, interval_s, house.is_busy);
-    run.backs_up = is_due && may_write_backup(record_, house);
+    run.is_default_folder = !has_chosen_folder();
+    // A house's first account comes with its first data, which one backup should include.
+    const bool is_early = run.is_default_folder && record_.good_s == 0 && house.closed_sales == 0 &&
+                          !has_passed(std::min(interval_s, limits::fast_backup_seconds),
+                                      needed_since_s_, run.began_s);
+    const bool is_due =
+        is_requested || (run.copies && is_sound) ||
+        (!is_early && record_.needs_run(run.house, run.began_s, interval_s, house.is_busy));
+    run.backs_up = is_due && may_write_backup(record_, house, run.is_default_folder);
     if (!run.backs_up && !run.copies) return std::nullopt;
     if (run.backs_up) {
         run.record = record_;
+        run.people_version = house.people_version;
         run.verifies = record_.needs_verification(run.began_s, house.is_busy);
         run.is_quick =
             is_sound && !is_requested && !run.verifies && interval_s < limits::slow_backup_seconds;
@@ -177,8 +218,12 @@ Task<> BackupSchedule::carry_out(Run run) {
     // Without a good folder, as when its drive is unplugged, the copy makes a backup of its own.
     std::string good_folder;
     if (run.backs_up) {
-        auto back_up = [run, cancelled = stop_.get_token()]() mutable {
+        auto back_up = [run, data_dir = parts_.house.settings().data_dir,
+                        cancelled = stop_.get_token()]() mutable {
             run.back_up(cancelled);
+            if (run.verifies && run.record.failure.cause.empty()) {
+                remove_unused_default_backups(data_dir, run.record.folder, run.began_s);
+            }
             return run;
         };
         if (run.verifies) pause_ = "check";
@@ -200,6 +245,7 @@ void BackupSchedule::finish_backup(const Run& run) {
     record_ = run.record;
     record_.note_attempt(run.record.failure, now_s());
     if (record_.failed_s == 0) {
+        saved_people_version_ = run.people_version;
         if (!run.is_quick) service_logger("gavel")->info("backed up to {}", record_.folder);
         return save();
     }

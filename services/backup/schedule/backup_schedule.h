@@ -20,7 +20,7 @@ namespace gavel {
 
 class HouseSettings;
 
-// Makes the backups into HouseSettings::backup_folder() and their off-site copies, and keeps
+// Makes the backups into BACKUP_DIR or the default folder, and their off-site copies, and keeps
 // their state for the verdict on health. Loop thread only; borrows all parts.
 class BackupSchedule {
   public:
@@ -30,6 +30,8 @@ class BackupSchedule {
         ServiceClient& auctions;
         // This process is the one that makes the off-site copies at present.
         std::function<bool()> is_responsible;
+        // See auction::needs_backups(). Null in a process without a node, which must ask.
+        std::function<bool()> needs_backups;
     };
 
     explicit BackupSchedule(Parts parts);
@@ -37,6 +39,10 @@ class BackupSchedule {
     BackupSchedule(const BackupSchedule&) = delete;
     BackupSchedule& operator=(const BackupSchedule&) = delete;
 
+    // Where this process keeps its scheduled backups; "": nowhere.
+    std::string folder() const;
+    // There is such a folder, or an off-site repository.
+    bool makes_backups() const;
     // Makes a backup within a second, or after the one that is running.
     void request();
     // Ends a running backup without reporting a failure, and begins no other.
@@ -51,6 +57,7 @@ class BackupSchedule {
   private:
     struct Run;
 
+    bool has_chosen_folder() const;
     void follow_settings();
     Task<> watch();
     Task<> check();
@@ -65,6 +72,9 @@ class BackupSchedule {
     const Parts parts_;
     const std::string record_path_;
     const std::string data_mount_point_;
+    const std::string default_folder_;
+    std::int64_t needed_since_s_ = 0;  // when this process learned that the house needs backups
+    std::uint64_t saved_people_version_ = 0;
     BackupRecord record_;
     BackupPace pace_;
     OffSiteSchedule off_site_;

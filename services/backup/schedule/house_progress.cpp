@@ -13,6 +13,8 @@ std::optional<HouseProgress> progress_in(const std::string& body) {
         return HouseProgress{.index = house.at("index"),
                              .closed_sales = house.at("closed_sales"),
                              .is_busy = house.value("is_busy", false),
+                             .needs_backups = house.value("needs_backups", false),
+                             .people_version = house.value("people_version", std::uint64_t{0}),
                              .log_id = house.value("log_id", ""),
                              .generations = house.value("generations", Generations()),
                              .is_restore_waiting = house.value("restore_waiting", false)};

@@ -17,6 +17,8 @@ struct HouseProgress {
     std::uint64_t closed_sales = 0;
     // A lot opens or ends within an hour, or a live lot is on the block.
     bool is_busy = false;
+    bool needs_backups = false;        // see auction::needs_backups()
+    std::uint64_t people_version = 0;  // rises when personal data is changed or erased
     // "" while the node still applies its log. The members below are then unknown.
     std::string log_id = {};
     Generations generations = {};

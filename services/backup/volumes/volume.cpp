@@ -18,7 +18,6 @@ namespace {
 
 constexpr const char* volume_draft_name = "incoming";
 constexpr const char* volume_block_name = "unfinished";
-constexpr const char* set_aside_prefix = "set-aside-";
 
 std::vector<std::string> chosen_entries(const std::string& folder,
                                         const std::function<bool(const std::string&)>& is_chosen) {
@@ -107,24 +106,6 @@ void refuse_unfinished_volume(const std::string& folder) {
     throw std::runtime_error("the data in " + folder + " is incomplete, because " +
                              read_file(folder + '/' + volume_block_name).value_or("a command") +
                              " has not finished; run that command again");
-}
-
-// The entries are collected under a fixed name, so that an interruption does not separate a
-// database from its write-ahead log.
-std::string set_entries_aside(const std::string& folder,
-                              const std::function<bool(const std::string&)>& is_chosen) {
-    const std::string prefix = folder + '/' + set_aside_prefix;
-    const std::string collected = prefix + "part";
-    for (const std::string& name : chosen_entries(folder, is_chosen)) {
-        make_folder(collected);
-        rename_file(folder + '/' + name, collected + '/' + name);
-    }
-    if (!std::filesystem::exists(collected)) return "";
-    int number = 1;
-    while (std::filesystem::exists(prefix + std::to_string(number))) ++number;
-    std::string aside = prefix + std::to_string(number);
-    rename_file(collected, aside);
-    return aside;
 }
 
 }  // namespace gavel

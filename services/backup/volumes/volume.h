@@ -1,8 +1,9 @@
 #pragma once
 
-#include <functional>
 #include <memory>
 #include <string>
+
+#include "services/backup/older_backups.h"
 
 // All functions throw std::runtime_error with a sentence that says what to do.
 
@@ -50,10 +51,5 @@ void refuse_unfinished_volume(const std::string& folder);
 
 // True for the entries of a data folder that are set aside when its content is replaced.
 bool is_volume_data(const std::string& name);
-
-// Moves the chosen entries of a folder to its new subfolder set-aside-N, together with those of an
-// interrupted call. Returns the subfolder's path; "" if there was nothing to move.
-std::string set_entries_aside(const std::string& folder,
-                              const std::function<bool(const std::string& name)>& is_chosen);
 
 }  // namespace gavel

@@ -43,13 +43,6 @@ HouseSettings::HouseSettings(Parts parts)
     tasks_.add(watch());
 }
 
-std::string HouseSettings::backup_folder() const {
-    if (!settings_.backup_dir.empty()) return settings_.backup_dir;
-    const bool is_turned_off = own_.contains("BACKUP_DIR");
-    return state_.setup.wants_backups && !is_turned_off ? settings_.data_dir + "/scheduled-backup"
-                                                        : "";
-}
-
 std::vector<std::string> HouseSettings::missing_secrets() const {
     return state_.awaits_sealed ? std::vector<std::string>() : opened_.missing_secrets();
 }

@@ -42,12 +42,6 @@ class HouseSettings {
     // What is in force in this process.
     const Environment& environment() const { return environment_; }
     const Settings& settings() const { return settings_; }
-    // Where this machine keeps its scheduled backups; "": nowhere.
-    std::string backup_folder() const;
-    // There is such a folder, or an off-site repository.
-    bool makes_backups() const {
-        return !backup_folder().empty() || !settings_.off_site.repository.empty();
-    }
     // The revision of the house's settings that is in force; 0 before a restart.
     std::uint64_t revision() const { return is_restarting_ ? 0 : revision_; }
     // Why this process cannot use some of them; "" if it uses all.

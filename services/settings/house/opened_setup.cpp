@@ -60,9 +60,6 @@ void OpenedSetup::choose(const SettingValues& changes) {
 
 SettingValues OpenedSetup::adopt(const SettingValues& file) {
     SettingValues kept = without_unset(only_part(file, setup_part::machine));
-    if (const auto folder = file.find("BACKUP_DIR"); folder != file.end()) {
-        setup.wants_backups = !folder->second.empty();
-    }
     for (const SetupPart part : setup_part::of_house) {
         const SettingValues own = without_unset(only_part(file, part));
         const SettingValues present = only_part(values(), part);

@@ -258,7 +258,7 @@ test('no first step of a copied sale is done by accident', OPTIONS, async (t) =>
     backup: { last_good_at: 1, is_beside_data: true, is_running: false, failure: null },
   } }));
   await otto.go('#/operators');
-  await expectText(steps, /Set up card payments\s+Turn on backups\s+Print a recovery code/);
+  await expectText(steps, /Set up card payments\s+Keep backups in another place\s+Print a recovery code/);
   room.expectNoProblems();
 });
 

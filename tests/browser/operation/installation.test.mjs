@@ -183,7 +183,7 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   await expectText(page.locator('.next-steps'), /do not show your name\.\s+Skipped/);
   await setUpMail(organiser, page, mails);
   await setUpCards(organiser, page, stripe);
-  await organiser.press(page, 'Turn on backups');
+  await organiser.press(page, 'Keep backups in another place');
   await organiser.press(page, 'Back up to a folder instead');
   await fill(page, { 'Folder on the server': join(folder, 'saved') });
   await organiser.press(page, 'Test and save');

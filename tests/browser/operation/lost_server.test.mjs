@@ -136,7 +136,7 @@ test('a new server finishes the sale of a lost one', async (t) => {
   };
 
   await step('the copy is saved only with a sheet and with keys that work', async () => {
-    await owner.follow('Turn on backups');
+    await owner.follow('Keep backups in another place');
     await owner.fill({ endpoint: 'http://127.0.0.1', bucket: 'my bucket' });
     await owner.type('\n');
     await owner.shows(PART, 'no copy away', 'always uses HTTPS', 'bucket’s name', 'Fill in');

@@ -91,7 +91,7 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   // The house has accounts of guests, but no sale yet.
   await expectText(next, /^Let the guests/);
   await expectText(shown(page.locator('.next-steps .badge')), 'Done');
-  for (const step of [/^Let the guests/, /^Set up mail/, /^Set up card/, /^Turn on backups/]) {
+  for (const step of [/^Let the guests/, /^Set up mail/, /^Set up card/, /^Keep backups in another place/]) {
     await expectText(next, step);
     await press(page, 'Skip');
   }

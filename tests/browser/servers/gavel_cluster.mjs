@@ -20,7 +20,8 @@ export class GavelCluster extends Processes {
     const cluster = new GavelCluster();
     if (adminToken !== null) {
       cluster.#services = [...SERVICES, 'accounts_service'];
-      cluster.#environment = { ACCESS: 'accounts', ADMIN_TOKEN: adminToken };
+      // It has no backup service, which the verdict would otherwise report.
+      cluster.#environment = { ACCESS: 'accounts', ADMIN_TOKEN: adminToken, BACKUP_DIR: 'off' };
     }
     const coordinators = asInCompose ? ['coordinator_1', 'coordinator_2'] : [];
     if (asInCompose) {

@@ -144,7 +144,7 @@ class OneMachine(RepetitionTest):
         account = self.send(path, first, "PATCH").json["account"]
         self.assertEqual((account["name"], account["limit"]), ("Ann", 20))
         for trace in (first["name"], hashlib.sha256(first["name"].encode()).hexdigest()):
-            wait_for(lambda: not files_with(trace, gavel.folder), 20, "no file has the old name")
+            wait_for(lambda: not files_with(trace, gavel.folder), 30, "no file has the old name")
 
         self.assert_answer(self.send(f"{path}/sign_out"), 204)
         again = sign_in(gavel, self.send("/api/links", {"account": guest.number}).json["link"])

@@ -120,7 +120,7 @@ class OneProcess(OffSiteTest):
         gavel = self.house()
         self.add_lot(gavel)
         wait_copied(gavel)
-        target = self.unstarted_platform(environment=QUICK)
+        target = self.unstarted_platform(environment={**QUICK, "BACKUP_DIR": "off"})
         self.restore(target)
         self.assertEqual(target.auctions(), gavel.auctions())
         # The restored house finds a folder with entries that it lacks, and must begin it anew.
@@ -194,7 +194,7 @@ class SeparateServices(OffSiteTest):
         gavel = self.unstarted_platform(separate=True, environment={
             "BACKUP_SERVICE_URL": url_of(port), "BACKUP_SERVICE_PORT": str(port), **QUICK})
         # No other process trusts the storage, so a test that succeeds has run in this one.
-        gavel.add_process("backup_service", {"SERVICE": "backup_service",
+        gavel.add_process("backup_service", {"SERVICE": "backup_service", "BACKUP_DIR": "off",
                                              "SSL_CERT_FILE": str(storage.certificate)})
         return gavel
 

@@ -84,7 +84,7 @@ class WaitTest(MachinesTest, InvoicesTest):
 
     def check_lost_bids(self, separate: bool) -> None:
         """The backup has Ann's bid of 10, but not the 210 with which Bob has won."""
-        self.begin(separate)
+        self.begin(separate, BACKUP_DIR="off")  # separate services would lack a backup service
         hook, phone = self.receiver(), self.receiver()
         self.ask("POST", "/webhooks", {"url": hook.url, "kinds": ["won"]}, 201)
         vase = self.lot(self.gavel, "Vase", starting_bid=1)

@@ -123,7 +123,8 @@ class Schedule(BackupTest):
             self.assertEqual([file.name for file in self.folder.glob("accounts-*")], [database])
 
     def test_a_timer_and_the_schedule_wait_for_each_other(self):
-        gavel = self.platform(environment={"BACKUP_DIR": str(self.folder)})
+        gavel = self.platform(environment={"BACKUP_DIR": str(self.folder),
+                                           "BACKUP_INTERVAL_SECONDS": "3600"})
         owner = setup_session(gavel)
         wait_for(lambda: read_setup(gavel, owner)["backup"]["last_good_at"], 30, "a first backup")
         lock = sqlite3.connect(self.folder / "backup.lock")

@@ -66,6 +66,16 @@ def small_disk(test: CheckedTest, size_bytes: int) -> Path:
     return folder
 
 
+def hide_folder(test: CheckedTest, folder: Path) -> None:
+    """Covers a folder of the system with an empty one, until the end of the test.
+    REQUIRES: why_no_mounts() has found no obstacle"""
+    try:
+        _check(_libc.mount(b"tmpfs", bytes(folder), b"tmpfs", ctypes.c_ulong(0), None))
+    except OSError as error:
+        test.skipTest(f"cannot mount a tmpfs at {folder}: {error.strerror}")
+    test.addCleanup(_libc.umount2, bytes(folder), MNT_DETACH)
+
+
 def fill(folder: Path, room_bytes: int) -> Path:
     """Fills the disk except for `room_bytes`."""
     filler = folder / "filler"

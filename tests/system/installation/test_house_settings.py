@@ -82,7 +82,7 @@ class OneMachine(SystemTest):
         owner = setup_session(gavel)
         change_settings(gavel, owner, MAIL_URL=mail_url("desk"), BACKUP_DIR=str(self.folder))
         self.assertIn("email", gavel.call("GET", "/api/me").json["sign_in"])
-        self.assertIsNone(change_settings(gavel, owner, MAIL_URL=None, BACKUP_DIR=None)["backup"])
+        self.assertIsNone(change_settings(gavel, owner, MAIL_URL=None, BACKUP_DIR="off")["backup"])
         self.assert_answer(gavel.call("POST", "/api/sign_in", {"email": "a@example.org"}), 404)
         gavel.restart()
         setup = read_setup(gavel, owner)

@@ -208,10 +208,10 @@ class InstalledPackage(unittest.TestCase):
         wifi = "http://192.168.77.5:8080"
         wait_for(lambda: self.setup_at()["address"]["choices"] ==
                  [{"url": wifi, "interface": "wlan0"}], 20, "the address is listed")
-        self.change(PUBLIC_URL=wifi, FRONTEND_BIND_ADDRESS="0.0.0.0", ACCESS="accounts",
-                    BACKUP_DIR="/var/backups/gavel")
+        self.change(PUBLIC_URL=wifi, FRONTEND_BIND_ADDRESS="0.0.0.0", ACCESS="accounts")
         self.assertEqual(re.findall(r"0\.0\.0\.0:(\d+)", self.run_in("ss", "-Hltn")), ["8080"])
-        wait_for(lambda: self.setup_at()["backup"]["last_good_at"], 30, "the first backup")
+        wait_for(lambda: self.setup_at()["backup"]["last_good_at"], 45, "the first backup")
+        self.assertEqual(self.setup_at()["backup"]["folder"], "/var/backups/gavel")
 
         def cause_for(folder: str) -> str | None:
             return self.call("owner", "POST", f"{LOCAL}/api/setup/test",

@@ -81,7 +81,7 @@ class Documents(InvoicesTest):
         self.ask("DELETE", f"/sales/{trial}", status=204)
         self.correct(self.lamp, "void_result")
         self.ask("DELETE", f"/accounts/{self.ann.number}", status=204)
-        wait_for(lambda: not files_with("Forgotten", self.gavel.folder), 10, "it is erased")
+        wait_for(lambda: not files_with("Forgotten", self.gavel.folder), 30, "it is erased")
 
     def test_a_replacement_moves_the_debt_to_another_address(self) -> None:
         self.ask("POST", self.anns + "/replace", {}, 409)

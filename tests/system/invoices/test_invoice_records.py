@@ -89,7 +89,7 @@ class Restarts(RecordsTest, RestoreTest):
                          [HOUSE, HOUSE, {**HOUSE, "address": "9 Hill"}])
         self.ask("DELETE", self.account, status=204)
         for text in ("Uninvoiced", "ann@example"):
-            wait_for(lambda: not files_with(text, self.gavel.folder), 10, f"no file has {text}")
+            wait_for(lambda: not files_with(text, self.gavel.folder), 30, f"no file has {text}")
         self.assertEqual(self.addressees(), [first, first, second, (None, None)])
         self.gavel.restart()
         self.assertEqual(self.invoice(self.anns)["documents"], documents)

@@ -50,7 +50,7 @@ class People(MachinesTest):
         folders = [machine.folder for machine in machines]  # with the output of the processes
         for text in ("Formername", "Latername", "zebulon@"):
             try:
-                wait_for(lambda: not files_with(text, *folders), 10, f"no file has {text}")
+                wait_for(lambda: not files_with(text, *folders), 30, f"no file has {text}")
             finally:
                 self.assertEqual(files_with(text, *folders), [], text)
         for machine in machines:

@@ -105,7 +105,7 @@ class Desk(DeliveryTest, RestoreTest):
         self.assert_has(self.ask("GET", account + "/unsettled")["sales"][0], unsent_parcels=1)
         self.ask("POST", self.delivery + "/parcels", {"tracking": "AB 1"})
         self.ask("DELETE", account, status=204)
-        wait_for(lambda: not files_with("Quarry", self.gavel.folder), 10, "no file has the address")
+        wait_for(lambda: not files_with("Quarry", self.gavel.folder), 30, "no file has the address")
         erased = self.invoice(self.bill)["delivery"]
         self.assert_has(erased, state="done", address=None)
         self.assertIsNone(erased["parcels"][0]["sent_to"])

@@ -78,12 +78,13 @@ class Seats(GalaTest):
         self.assertEqual(self.column("name", self.bob)[1:], ["Ida Quillfeather", None, "Tom"])
         self.assertEqual(self.found("quill"), [2])
         files = files_with("Quillfeather", self.gavel.folder)
-        self.assertEqual({file.name.removesuffix("-wal") for file in files}, {"people.db"})
+        self.assertEqual({file.name.removesuffix("-wal") for file in files
+                          if not file.match("scheduled-backup/people-*")}, {"people.db"})
         self.issue(invoice_path(self.gala, self.bob))
         self.pay(invoice_path(self.gala, self.bob), 40)
         self.ask("DELETE", "/accounts/2", status=204)
         self.assertEqual((self.column("name"), self.found("quill")), ([None] * 4, []))
-        wait_for(lambda: not files_with("Quillfeather", self.gavel.folder), 10, "it is erased")
+        wait_for(lambda: not files_with("Quillfeather", self.gavel.folder), 30, "it is erased")
 
     def test_after_a_merge_each_seat_keeps_its_person_and_the_door_finds_both(self) -> None:
         self.ask("PATCH", "/accounts", {"accounts": [
@@ -100,7 +101,7 @@ class Seats(GalaTest):
                     {"id": "1-3", "name": "Tom"})
         self.ask("DELETE", "/accounts/3", status=204)
         self.assertEqual(self.column("name", self.ann), ["Ann Reed", None, "Tom"])
-        wait_for(lambda: not files_with("Quillfeather", self.gavel.folder), 10, "it is erased")
+        wait_for(lambda: not files_with("Quillfeather", self.gavel.folder), 30, "it is erased")
         self.change({"id": "1-2", "name": "Ida"}, by=self.ann)
         self.ask("DELETE", "/accounts/3", status=204)
         self.assertEqual(self.column("name", self.ann), ["Ann Reed", "Ida", "Tom"])

@@ -72,6 +72,8 @@ export function wordsForProblem(problem) {
       texts.health.withoutBackup, 'setup.html#backups'],
     backup_service_lost: [texts.health.serviceLost({ name: texts.health.backups }),
       texts.health.withoutBackup, 'setup.html#backups'],
+    no_backups: [texts.health.noBackups, texts.health.withoutBackup,
+      'backup.html#scheduled-backups'],
     settings_differ: [texts.health.settingsDiffer({ name }), texts.health.dependsOnMachine,
       'setup.html#several-machines'],
     setup_files_differ: [texts.health.setupFilesDiffer({ name }), texts.health.chooseSettings,

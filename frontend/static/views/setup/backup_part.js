@@ -15,6 +15,7 @@ import { causeWords } from './causes.js';
 import { actions, command, SetupForm } from './setup_form.js';
 
 const FOLDER_OF_PACKAGE = '/var/backups/gavel';
+const OFF = 'off';
 
 export class BackupPart {
   #watch;
@@ -25,7 +26,7 @@ export class BackupPart {
   #folder = new Field(texts.setup.folder,
     textInput('folder', { autocapitalize: 'off', spellcheck: false }), texts.setup.folderHint);
   #allow = command('');
-  #turnOff = button(texts.setup.turnOff, () => this.#save(null));
+  #turnOff = button(texts.setup.turnOff, () => this.#save(OFF));
   #form;
   #now = button(texts.setup.backUpNow, () => this.#backUpNow());
   #download = button(texts.setup.download, () => this.#fetch());
@@ -59,7 +60,8 @@ export class BackupPart {
    */
   draw(setup, hasEmail, isWaiting) {
     const { backup } = setup;
-    const folder = setup.settings.BACKUP_DIR.value;
+    const { value } = setup.settings.BACKUP_DIR;
+    const folder = value === OFF ? undefined : value ?? backup?.folder;
     setText(this.#state, isWaiting ? texts.restore.backupsPause : stateOf(setup));
     setText(this.#failure, backup?.failure ? causeWords('backup', backup.failure) : '');
     setText(this.#alarm, backup === null ? '' : alarmWords(setup, hasEmail));
@@ -80,12 +82,12 @@ export class BackupPart {
     this.#allow.hidden = false;
   }
 
-  /** @param {string | null} folder */
+  /** @param {string} folder a path, or OFF */
   #save(folder) {
     const settings = { BACKUP_DIR: folder };
     this.#allow.hidden = true;
     this.#form.follow(async () => {
-      if (folder !== null) {
+      if (folder !== OFF) {
         await this.#form.test({ part: 'backup', settings }, ({ cause }) => {
           if (cause === 'sandboxed') this.#showCommand(folder);
         });
