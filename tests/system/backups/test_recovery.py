@@ -91,7 +91,8 @@ class StoppedMachine(RecoveryTest):
     def test_an_offline_backup_changes_no_data_and_a_running_server_continues_it(self):
         def databases():
             return {file.name: file.read_bytes() for file in gavel.data_dir.iterdir()
-                    if file.stat().st_size > 0 and not file.name.endswith("-shm")}
+                    if file.is_file() and file.stat().st_size > 0 and
+                    not file.name.endswith("-shm")}
 
         gavel = self.platform()
         erased = self.person(gavel, "Zebulon")
