@@ -82,6 +82,8 @@ class SystemTest(CheckedTest):
         result = result or self.defaultTestResult()
         before = _problems(result)
         super().run(result)
+        if "folder" in vars(self):
+            shutil.rmtree(self.folder, ignore_errors=True)
         failed = _problems(result) > before
         type(self)._any_failed = getattr(type(self), "_any_failed", False) or failed
         if failed:
@@ -106,10 +108,8 @@ class SystemTest(CheckedTest):
 
     @functools.cached_property
     def folder(self) -> Path:
-        """Is deleted after the test."""
-        folder = Path(tempfile.mkdtemp(prefix="gavel-test-"))
-        self.addCleanup(shutil.rmtree, folder, True)
-        return folder
+        """Is deleted after the test, when the servers that may use it have stopped."""
+        return Path(tempfile.mkdtemp(prefix="gavel-test-"))
 
     def seeded(self) -> random.Random:
         """Random numbers of this test, which the printed seed repeats."""
