@@ -270,6 +270,17 @@ std::string verify_folder_or_archive(const std::string& path) {
     return verify_backup(OpenedBackup(path, std::filesystem::temp_directory_path(none)).folder());
 }
 
+// A script runs the command just after it has started the server, which then creates its secret.
+void wait_for_secret() {
+    for (int attempt = 0; attempt < 50; ++attempt) {
+        try {
+            return Settings::read(Environment()).read_secrets();
+        } catch (const ConfigError&) {  // the command reports one that lasts
+            std::this_thread::sleep_for(std::chrono::milliseconds(100));
+        }
+    }
+}
+
 // A restored server restarts once it has read the house's address from the log.
 std::string setup_link_of_starting_server() {
     const auto until = std::chrono::steady_clock::now() + std::chrono::minutes(2);
@@ -550,8 +561,10 @@ int run(std::vector<std::string> arguments) {
         "docs/operators/restore.md.");
 
     RestoreConfirmation confirmation;
-    command = add("confirm-restore", "let a restored house go on",
-                  [&] { std::cout << confirm_restore(confirmation); });
+    command = add("confirm-restore", "let a restored house go on", [&] {
+        wait_for_secret();
+        std::cout << confirm_restore(confirmation);
+    });
     command
         ->add_option("--extend", confirmation.extend_seconds,
                      "more time for the running lots, such as 2h or 0s (Gavel's proposal)")

@@ -42,6 +42,7 @@ std::string confirm_restore(const RestoreConfirmation& confirmation) {
     Settings settings = Settings::read(Environment());
     settings.read_secrets();
     const GatewayClient gateway(settings);
+    gateway.wait_until_ready();
     const nlohmann::json before = gateway.call("GET", "/api/restore");
     refuse_second_history(before);
 

@@ -12,11 +12,28 @@
 #include "services/settings/settings.h"
 
 namespace gavel {
+namespace {
+
+// The secret is gone together with the data folder of a running server.
+bool has_lost_its_data(const Settings& settings) {
+    try {
+        const nlohmann::json answer = GatewayClient(settings).call("GET", "/api/cluster");
+        return answer.at("health").at("problems").at(0).at("code") == gateway::data_replaced_code;
+    } catch (const std::exception&) {
+        return false;
+    }
+}
+
+}  // namespace
 
 int print_status(std::ostream& out, std::ostream& errors) {
     try {
         Settings settings = Settings::read(Environment());
-        settings.read_secrets();
+        try {
+            settings.read_secrets();
+        } catch (const ConfigError&) {
+            if (!has_lost_its_data(settings)) throw;
+        }
         const nlohmann::json health = GatewayClient(settings).call("GET", "/api/cluster")["health"];
         const auto& names = gateway::health_state_names;
         const auto state = std::find(names.begin(), names.end(), text_member(health, "state"));

@@ -42,6 +42,13 @@ std::string copy_to_new_folder(const Databases& databases, const std::string& pr
     }
 }
 
+// The place beside the data folder comes first, because that folder may still be being deleted.
+std::vector<std::string> rescue_prefixes(const std::string& data_dir) {
+    fs::path data = fs::absolute(data_dir).lexically_normal();
+    if (!data.has_filename()) data = data.parent_path();  // the path ends with a slash
+    return {data.string() + ".rescued", (data / "rescued").string()};
+}
+
 }  // namespace
 
 DataGuard::DataGuard(ServingHost& host, ClusterTLS& tls, const Settings& settings)
@@ -49,7 +56,15 @@ DataGuard::DataGuard(ServingHost& host, ClusterTLS& tls, const Settings& setting
 
 void DataGuard::watch(std::vector<std::string> databases) {
     databases_ = std::move(databases);
-    if (!databases_.empty()) tasks_.add(check_regularly());
+    if (databases_.empty()) return;
+    tasks_.add(check_regularly());
+    for (const std::string& prefix : rescue_prefixes(settings_.data_dir)) {
+        if (std::error_code denied; !fs::exists(prefix + "-1", denied)) continue;
+        service_logger("gavel")->warn(
+            "{}-1 has rescued databases, which may have bids that this data folder lacks; use or "
+            "delete them (docs/operators/troubleshooting.md, \"The data folder was replaced\")",
+            prefix);
+    }
 }
 
 // A commit checks only its own database, and an idle one has no commits.
@@ -86,12 +101,9 @@ bool DataGuard::check() {
     return true;
 }
 
-// The place beside the data folder comes first, because that folder may still be being deleted.
 bool DataGuard::rescue() const {
-    fs::path data = fs::absolute(settings_.data_dir).lexically_normal();
-    if (!data.has_filename()) data = data.parent_path();  // the path ends with a slash
     std::string errors;
-    for (const std::string& prefix : {data.string() + ".rescued", (data / "rescued").string()}) {
+    for (const std::string& prefix : rescue_prefixes(settings_.data_dir)) {
         try {
             service_logger("gavel")->warn(
                 "the databases, with every accepted write, are rescued in {}. Stop the server, "
@@ -106,7 +118,7 @@ bool DataGuard::rescue() const {
     service_logger("gavel")->error(
         "cannot rescue the databases{}. The server tries again when it is stopped, so first make "
         "sure that {} exists and has room",
-        errors, data.string());
+        errors, settings_.data_dir);
     return false;
 }
 

@@ -51,13 +51,12 @@ Response RefusingServer::read_health(const JSONRequest&) {
     return JSONResponse(503, json{{"state", "down"}});
 }
 
-// Without the log, only the cluster's secret can be checked.
+// Each refusal shows the code, so only the path is private. Without the log, only the cluster's
+// secret can be checked.
 Response RefusingServer::read_verdict(const JSONRequest& request) {
     json health{{"state", "down"}};
-    if (request.caller().is_house) {
-        health["problems"].push_back(
-            json{{"code", gateway::data_replaced_code}, {"subject", path_}});
-    }
+    health["problems"].push_back(json{{"code", gateway::data_replaced_code},
+                                      {"subject", request.caller().is_house ? path_ : ""}});
     return JSONResponse(
         200, json{{"health", health}, {"nodes", json::array()}, {"events", json::array()}});
 }

@@ -6,6 +6,7 @@ from __future__ import annotations
 import runpy
 import shutil
 import time
+from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import urlsplit
 
 from harness.accounts import ACCOUNTS, Person, internal_ports, public_ports, write
@@ -162,6 +163,15 @@ class Lots(WaitTest):
         self.assertIn("gavel confirm-restore", ended.stderr)
         self.ask("POST", "/restore/confirm")
         self.act(self.gavel, vase, "bid", self.bob, amount=500)
+
+    def test_the_command_waits_for_a_server_that_is_starting(self) -> None:
+        gavel = self.gavel = self.unstarted_platform()
+        for environment in gavel.environment, gavel.one.environment:
+            del environment["CLUSTER_TOKEN"]
+        with ThreadPoolExecutor(1) as pool:
+            ended = pool.submit(run_gavel, "confirm-restore", environment=gavel.environment)
+            gavel.start()
+        self.assertEqual(ended.result().status, 0, ended.result())
 
     def test_a_house_without_accounts_is_confirmed_by_the_command(self) -> None:
         def confirm(*options: str) -> str:

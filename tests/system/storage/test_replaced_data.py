@@ -107,10 +107,16 @@ class Folder(ReplacedDataTest):
         delete(self.data)
         self.assert_refuses_at_once()
         self.assert_says_why()
+        # By default the secret is a file in that folder.
+        without_secret = run_gavel("status", environment={
+            name: value for name, value in self.gavel.environment.items()
+            if name != "CLUSTER_TOKEN"})
+        self.assertRegex(without_secret.stdout, "^down\n  data_replaced\n")
         self.gavel.stop()
         self.assertFalse(self.data.exists())
         self.put_rescued_files_back()
         self.assertEqual(self.amounts_after_start()[0], 5)
+        self.assertIn(".rescued-1 has rescued databases", self.gavel.one.log())
 
     def test_bids_that_are_accepted_while_it_is_copied_are_rescued(self):
         self.start_with_a_bid()
