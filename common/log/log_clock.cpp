@@ -133,4 +133,9 @@ std::optional<std::int64_t> LogClock::offset_to_record() {
     return wanted_us;
 }
 
+std::optional<LogClock::Step> LogClock::difference() const {
+    if (!difference_) return std::nullopt;
+    return Step{difference_->offset_us, scheduler_.now_us() - difference_->since_us};
+}
+
 }  // namespace gavel

@@ -59,6 +59,12 @@ class LogClock {
     // seconds. Nothing otherwise, and while the clocks of the voters disagree. The owner calls it
     // about once a second.
     std::optional<std::int64_t> offset_to_record();
+    // What the last call of offset_to_record() has seen, also before those ten seconds are over.
+    struct Step {
+        std::int64_t offset_us = 0;  // the correct offset
+        std::int64_t lasted_us = 0;
+    };
+    std::optional<Step> difference() const;
 
   private:
     struct WallClock {

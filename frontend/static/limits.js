@@ -266,7 +266,6 @@ export const SETUP_TIMEOUT_MS = 40_000;
 export const RESTART_POLL_MS = 250;
 export const RESTART_WAIT_MS = 120_000;
 export const DOWNLOAD_ATTEMPTS = 60;
-export const OUTAGE_MAX_MINUTES = 1_440;
 export const OFF_SITE_PASSWORD_LEAST = 16;
 // No event announces the confirmation of a restore, so pages ask this often while it is missing.
 export const RESTORE_POLL_MS = 3_000;

@@ -22,8 +22,11 @@ namespace gavel::auction {
 class AuctionService {
   public:
     explicit AuctionService(Host& host, AccessMode mode = AccessMode::open,
-                            const StripeSettings& stripe = {})
-        : house_(host, {.log_id = "m" + std::to_string(host.random())}, std::nullopt),
+                            const StripeSettings& stripe = {}, bool has_own_gateway = false)
+        : house_(
+              host,
+              {.log_id = "m" + std::to_string(host.random()), .has_own_gateway = has_own_gateway},
+              std::nullopt),
           log_(host.loop(), house_),
           attachments_(house_, {}),
           handler_(attachments_, mode, limits::max_images_in_memory_bytes, stripe) {

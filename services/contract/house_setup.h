@@ -18,11 +18,10 @@ struct HouseSetup {
     // The parts of the page, such as "mail", that an operator has saved. No machine's setup.json
     // overrides them.
     std::vector<std::string> chosen_parts = {};
-    // The page has set BACKUP_DIR on some machine, so the others must make backups too.
+    // These two have no effect. They remain because the formats 27 to 35 have stored them.
     bool wants_backups = false;
-    // The last time in which no node served while lots were running, in Unix time; 0: none.
-    std::int64_t outage_from_s = 0;  // also 0 once an operator has dismissed the notice
-    std::int64_t outage_until_s = 0;
+    std::int64_t outage_from_s = 0;
+    std::int64_t outage_until_s = 0;  // Unix time; the end of the outage whose notice was dismissed
 
     bool operator==(const HouseSetup&) const = default;
 };

@@ -258,10 +258,11 @@ inline constexpr std::size_t max_batch_commands = 1'024;     // the others go in
 inline constexpr std::int64_t command_timeout_ms = 7'000;    // 504; it may still take effect
 inline constexpr std::size_t max_record_bytes = 512 * 1024;  // every command is shorter
 inline constexpr std::size_t max_ended_at_once = 1'024;      // further auctions end after these
-// After an outage of at least the first time, auctions whose end has passed wait for the operator
-// until the second time after the start.
-inline constexpr std::int64_t short_outage_us = 60 * 1'000'000;
-inline constexpr std::int64_t hold_after_outage_us = 15LL * 60 * 1'000'000;
+// A shorter interruption is no outage. After one, bidders get at least the second time.
+inline constexpr std::int64_t least_outage_us = 10'000'000;
+inline constexpr std::int64_t least_given_back_us = 120'000'000;
+// A clock that was set ahead must stay there for this time before it can end a lot or open a sale.
+inline constexpr std::int64_t clock_probation_us = 15LL * 60 * 1'000'000;
 inline constexpr std::size_t clock_changes_kept = 1'000;  // older times are not corrected
 
 // Bids that wait for another bid on the same ask of a live lot, and how often each does so. Further

@@ -115,7 +115,8 @@ StateMachine& AuctionNode::open(const LogNode::Opening& opening, std::uint8_t fo
     options.next_node = [this] { return next_node(); };
     options.on_fatal = options_.on_fatal;
     options.check_record = options_.check_record;
-    options.earlier_outage_end_us = options_.earlier_outage_end_us;
+    options.has_own_gateway = options_.has_own_gateway;
+    options.earlier_served_us = options_.earlier_served_us;
     options.waits_for_time = [this] { return agreement_->waits_for_time(); };
     house_ = std::make_unique<auction::AuctionHouse>(host_, options, opening.snapshot);
     attachments_ = std::make_unique<auction::Attachments>(

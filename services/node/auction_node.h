@@ -55,7 +55,8 @@ class AuctionNode : public JSONRequestHandler {
         std::uint64_t max_image_bytes = 0;
         // See AuctionHouse::Options.
         std::function<void(const auction::Command&, std::string_view)> check_record = {};
-        std::int64_t earlier_outage_end_us = 0;
+        bool has_own_gateway = false;
+        std::int64_t earlier_served_us = 0;
         auction::NameCheck name_check = {};
         auction::StripeSettings stripe = {};
         // Called once house() and all routes exist.

@@ -22,6 +22,19 @@ void follow_time_of(const nlohmann::json& other_node, LogClock& time) {
     time.set_disputed_unix_us(other_node.value("disputed_us", std::int64_t{0}));
 }
 
+void add_served(nlohmann::json& message, const auction::ServedTimes& served) {
+    message["served_us"] = served.direct_us;
+    message["gateway_served_us"] = served.gateway_us;
+}
+
+// Release 0.7 sends no such times. If it leads, it serves at `leaders_time_us`.
+void learn_served(const nlohmann::json& other_node, std::int64_t leaders_time_us,
+                  auction::OutageWatch& outages) {
+    const bool had_gateway = outages.served().gateway_us != 0;
+    outages.learn({other_node.value("served_us", leaders_time_us),
+                   other_node.value("gateway_served_us", had_gateway ? leaders_time_us : 0)});
+}
+
 }  // namespace
 
 ClusterAgreement::ClusterAgreement(const Parts& parts)
@@ -70,11 +83,12 @@ void ClusterAgreement::exchange() {
 Task<> ClusterAgreement::ask(LogNode::Id node, std::shared_ptr<Round> round) {
     ServiceClient* const client = node_.client(node);
     if (client == nullptr) co_return;
-    const nlohmann::json values{{"log_time_us", house_.clock().now_us()},
-                                {"log_time_is_guess", round->is_guess},
-                                {"disputed_us", house_.clock().disputed_unix_us()},
-                                {"agreed_rules_version", rules_.agreed()},
-                                {"requires_accounts", requires_accounts()}};
+    nlohmann::json values{{"log_time_us", house_.clock().now_us()},
+                          {"log_time_is_guess", round->is_guess},
+                          {"disputed_us", house_.clock().disputed_unix_us()},
+                          {"agreed_rules_version", rules_.agreed()},
+                          {"requires_accounts", requires_accounts()}};
+    add_served(values, house_.outages().served());
     ServiceRequest request{"POST", "/clock", json_text(values)};
     request.timeout_ms = clock_exchange_ms;
     const std::int64_t sent_us = host_.loop().now_us();
@@ -107,6 +121,7 @@ void ClusterAgreement::read_clock(LogNode::Id node, std::int64_t sent_us,
     if (!house_.clock().is_running() && answer.contains("log_time_us")) {
         follow_time_of(answer, house_.clock());
     }
+    learn_served(answer, 0, house_.outages());
     rules_.note_agreed(answer.value("agreed_rules_version", std::uint8_t{0}));
     if (node_.leads()) {
         rules_.note_answer(
@@ -155,6 +170,7 @@ Response ClusterAgreement::clock(const JSONRequest& request) {
     LogClock& time = house_.clock();
     if (!node_.leads() && !request.object().value("log_time_is_guess", false)) {
         follow_time_of(request.object(), time);
+        learn_served(request.object(), time.now_us(), house_.outages());
     }
     rules_.note_agreed(request.object().value("agreed_rules_version", std::uint8_t{0}));
     compare_rules();
@@ -164,6 +180,7 @@ Response ClusterAgreement::clock(const JSONRequest& request) {
                           {"rules_version", auction::Command::current_rules_version},
                           {"agreed_rules_version", rules_.agreed()},
                           {"requires_accounts", requires_accounts()}};
+    add_served(answer, house_.outages().served());
     if (time.is_running()) answer["log_time_us"] = time.now_us();
     return JSONResponse(200, answer);
 }

@@ -24,6 +24,8 @@ class AuctionHouse;
 // Any node can become the leader, so the nodes must agree on three things that a leader decides
 // before a command is in the log: the time, the format of new commands, and ACCESS. The leader
 // sends its values to each node in `POST /clock`, once a second, and reads theirs in the response.
+// These messages also say when the house has last served, from which a new leader measures an
+// outage.
 //
 // Loop thread only. Borrows its parts.
 class ClusterAgreement : public JSONRequestHandler {

@@ -1,6 +1,9 @@
 // The members of Process that make its services. settings/service_table.h has their names and
 // addresses.
 
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -9,16 +12,26 @@
 #include "services/backup/release_0_1/log.h"
 #include "services/compatibility/bidder_tokens.h"
 #include "services/compatibility/release_0_1/raft_messages.h"
+#include "services/gateway/backend/presence.h"
 #include "services/notifier/notifier_service.h"
 #include "services/runner/machine.h"
 #include "services/runner/process.h"
 #include "services/settings/house/house_settings.h"
-#include "services/settings/house/saved_setup.h"
 
 namespace gavel {
 namespace {
 
 void report_nothing(MetricsPage&) {}
+
+// Releases 0.6 and 0.7 have set the time of this file while they served. Without it, the restart of
+// an upgrade would look like an outage since the last entry of the log. Returns Unix time, or 0.
+std::int64_t take_alive_mark_us(const std::string& data_dir) {
+    const std::string path = data_dir + "/alive";
+    struct stat file {};
+    if (::stat(path.c_str(), &file) != 0) return 0;
+    ::unlink(path.c_str());
+    return static_cast<std::int64_t>(file.st_mtime) * 1'000'000;
+}
 
 }  // namespace
 
@@ -73,8 +86,8 @@ void Process::make_auction_service() {
         make_auction_node();
         return;
     }
-    auctions_in_memory_ =
-        std::make_unique<auction::AuctionService>(host_, settings_.access, settings_.stripe);
+    auctions_in_memory_ = std::make_unique<auction::AuctionService>(
+        host_, settings_.access, settings_.stripe, settings_.runs(Service::gateway));
     auctions_in_memory_->set_name_check(
         compatibility::bidder_token_check(settings_.bidder_token_key, host_));
     auto& handler = auctions_in_memory_->handler();
@@ -97,11 +110,8 @@ void Process::make_auction_node() {
         shut_down();
     };
     options.check_record = settings_.check_record;
-    if (setup_parts_ && settings_.has_all_data()) {
-        // The file has whole seconds.
-        const std::int64_t until_s = SavedSetup::read(settings_.data_dir).outage_until_s;
-        if (until_s != 0) options.earlier_outage_end_us = (until_s + 1) * 1'000'000;
-    }
+    options.has_own_gateway = settings_.runs(Service::gateway);
+    if (setup_parts_) options.earlier_served_us = take_alive_mark_us(settings_.data_dir);
     options.stripe = settings_.stripe;
     options.access = settings_.access;
     options.ignores_other_clusters = settings_.is_new_house;
@@ -233,6 +243,7 @@ void Process::make_gateway() {
     }
     log_access();
     gateway_->start();
+    tasks_.add(gateway::report_presence(&loop_, &auctions_client()));
     if (setup_parts_) gateway_->watch_health();
 }
 

@@ -3,14 +3,12 @@
 #include <cstddef>
 #include <cstdint>
 
-// The limits and times of the settings of the house, and of the watch for outages.
+// The limits and times of the settings of the house.
 
 namespace gavel::limits {
 
 inline constexpr std::size_t max_setting_bytes = 4'000;  // a longer value: 400
 inline constexpr std::int64_t settings_poll_ms = 1'000;
 inline constexpr int max_settings_conflicts = 5;  // with other changes; then 503
-inline constexpr std::int64_t outage_check_ms = 250;
-inline constexpr std::int64_t alive_mark_ms = 10'000;
 
 }  // namespace gavel::limits

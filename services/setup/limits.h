@@ -12,6 +12,5 @@ inline constexpr int max_trial_starts = 3;
 inline constexpr std::int64_t connection_test_ms = 20'000;
 // Then a process's settings are unknown. It is shorter than the probes for the verdict on health.
 inline constexpr std::int64_t report_timeout_ms = 800;
-inline constexpr std::int64_t outage_notice_seconds = 3'600;
 
 }  // namespace gavel::limits

@@ -67,10 +67,6 @@ SetupAgent::SetupAgent(const Parts& parts)
         });
     const Settings& settings = parts.settings;
     if (settings.service == Service::backup) add_health_routes();
-    if (parts.node != nullptr) {
-        outages_ =
-            std::make_unique<OutageWatch>(parts.host, settings.data_dir, *parts.node, parts.house);
-    }
     if (uses(setup_part::backup)) {
         downloads_ = std::make_unique<BackupDownload>(parts.host, settings.data_dir);
         const auto is_responsible = [node = parts.node] {
@@ -121,7 +117,6 @@ SetupReport SetupAgent::report() {
     SetupReport report{.revision = house.revision(),
                        .leads = parts_.node != nullptr && parts_.node->leads(),
                        .needs_backups = has_house_to_back_up(parts_.node),
-                       .alive_s = outages_ ? outages_->alive_s() : 0,
                        .failure = house.failure(),
                        .settings = describe_settings(house.environment()),
                        .mail = describe_mail(house.settings().mail_server)};
@@ -145,6 +140,12 @@ Task<std::optional<bool>> SetupAgent::has_operator_address() const {
     const nlohmann::json found = try_parse_json(result.response.body);
     if (!found.contains("addressed")) co_return std::nullopt;
     co_return !found["addressed"].empty();
+}
+
+Task<nlohmann::json> SetupAgent::last_outage() const {
+    const ServiceResult result = co_await parts_.auctions.call(by_house("GET", "/outage"));
+    const nlohmann::json found = try_parse_json(result.response.body);
+    co_return found.contains("outage") ? found["outage"] : nlohmann::json();
 }
 
 Response SetupAgent::send_report(const JSONRequest&) {

@@ -11,10 +11,11 @@
 #include "services/backup/diagnosis.h"
 #include "services/backup/schedule/backup_download.h"
 #include "services/backup/schedule/backup_schedule.h"
-#include "services/settings/house/outage_watch.h"
 #include "services/setup/setup_report.h"
 
 namespace gavel {
+
+class AuctionNode;
 
 // One process's part in the page Setup. A gateway's SetupService calls it, on the port of a node,
 // of the accounts service or of the backup service, which consists of nothing else.
@@ -43,6 +44,8 @@ class SetupAgent : public JSONRequestHandler {
     SetupReport report();
     // Mails about problems reach somebody. Nothing if the auction service cannot tell.
     Task<std::optional<bool>> has_operator_address() const;
+    // The member `outage` of GET /api/setup; null also if the auction service cannot tell.
+    Task<nlohmann::json> last_outage() const;
     // Cancels running tests and backups.
     void shut_down();
     void append_to(MetricsPage& page) const;
@@ -64,7 +67,6 @@ class SetupAgent : public JSONRequestHandler {
     const Parts parts_;
     bool is_testing_ = false;
     std::stop_source stop_test_;
-    std::unique_ptr<OutageWatch> outages_;       // null without a node
     std::unique_ptr<BackupDownload> downloads_;  // null unless this process makes backups
     std::unique_ptr<BackupSchedule> backups_;    // likewise
     std::unique_ptr<Executor> thread_;           // null before the first test; joined first

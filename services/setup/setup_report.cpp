@@ -17,7 +17,6 @@ void each_report_member(auto& report, const auto& visit) {
     visit("revision", report.revision);
     visit("leads", report.leads);
     visit("needs_backups", report.needs_backups);
-    visit("alive_at", report.alive_s);
     visit("digests", report.digests);
     visit("disputed_parts", report.disputed_parts);
     visit("failure", report.failure);
@@ -75,7 +74,7 @@ Environment::Source SetupReport::source_of(const std::string& name) const {
 }
 
 nlohmann::json SetupReport::to_json() const {
-    nlohmann::json object;
+    nlohmann::json object{{"alive_at", 0}};  // a process before format 36 requires it
     each_report_member(*this, [&](const char* name, const auto& value) { object[name] = value; });
     return object;
 }

@@ -19,7 +19,6 @@ struct SetupReport {
     std::uint64_t revision = 0;  // see HouseSettings
     bool leads = false;
     bool needs_backups = false;  // only a node knows; see auction::needs_backups()
-    std::int64_t alive_s = 0;    // see OutageWatch
     // For each part that the process uses, a text that is equal for equal settings. It can be the
     // hash of a password, so it must not reach a client.
     std::map<std::string, std::string> digests = {};

@@ -251,10 +251,12 @@ Task<Response> SetupService::pass_to(SetupPart part, JSONRequest request) {
 Task<Response> SetupService::read() {
     co_await parts_.house.refresh();
     const std::optional<bool> has_address = co_await parts_.agent.has_operator_address();
+    const nlohmann::json outage = co_await parts_.agent.last_outage();
     const SetupReports reports = co_await ask_processes();
     finish_start();
     advance_start(reports);
     nlohmann::json setup = describe(reports);
+    setup["outage"] = outage;
     if (has_address) setup["has_operator_address"] = *has_address;
     co_return JSONResponse(200, setup);
 }
@@ -319,15 +321,9 @@ nlohmann::json SetupService::describe(const SetupReports& reports) {
                {"backup", reports.speaking_for(setup_part::backup).backup},
                {"off_site", reports.speaking_for(setup_part::off_site).off_site},
                {"can_download", reports.responsible_for(setup_part::backup) != nullptr},
-               {"to_enter", unset_among(saved.to_enter, reports)},
-               {"outage", nullptr}};
+               {"to_enter", unset_among(saved.to_enter, reports)}};
     for (const PageSetting& setting : page_settings) {
         if (is_fixed(setting.name)) setup["read_only_settings"].push_back(setting.name);
-    }
-    const HouseSetup& house = parts_.house.state().setup;
-    const std::int64_t since_s = parts_.host.wall_clock_us() / 1'000'000 - house.outage_until_s;
-    if (house.outage_from_s != 0 && since_s < limits::outage_notice_seconds) {
-        setup["outage"] = {{"from", house.outage_from_s}, {"until", house.outage_until_s}};
     }
     return setup;
 }
@@ -466,15 +462,13 @@ void SetupService::save_on_machine(const SettingValues& values) {
 Task<Response> SetupService::dismiss(JSONRequest request) {
     const std::string notice = text_member(request.object(), "notice");
     const auto forget = [&notice](SavedSetup& saved) {
-        if (notice == "outage") {
-            saved.outage_from_s = saved.outage_until_s = 0;
-        } else if (notice == "former_url") {
+        if (notice == "former_url") {
             saved.former_url.clear();
         } else if (notice == "to_enter") {
             saved.to_enter.clear();
         } else if (notice == "failure") {
             saved.failure.clear();
-        } else {
+        } else if (notice != "outage") {
             throw invalid_field("notice", "notice must be outage, former_url, to_enter or failure");
         }
     };
@@ -485,9 +479,10 @@ Task<Response> SetupService::dismiss(JSONRequest request) {
     } catch (const std::runtime_error& error) {
         throw cannot_save(error);
     }
-    // The end of an outage stays, since the lots that wait after it need that time.
-    const auto forget_in_house = [notice](OpenedSetup& house) {
-        if (notice == "outage") house.setup.outage_from_s = 0;
+    const nlohmann::json outage = co_await parts_.agent.last_outage();
+    const auto forget_in_house = [notice, outage](OpenedSetup& house) {
+        if (notice == "outage" && outage.is_object())
+            house.setup.outage_until_s = outage.at("until");
         if (notice == "to_enter") house.forget_missing_secrets();
     };
     co_await parts_.house.refresh();

@@ -29,6 +29,7 @@ gavel_unit_test(sale_test
           raised_test.cpp catalogue_changes_test.cpp
           live_editions_test.cpp outcome_cases_test.cpp presentation_test.cpp seats_test.cpp
           dishonest_house_test.cpp copies_test.cpp restore_wait_test.cpp delivery_test.cpp
+          outages_test.cpp schedules_test.cpp
   LINKS gavel_auction_house)
 
 gavel_unit_test(cards_test SOURCES cards_test.cpp saved_cards_test.cpp card_refusals_test.cpp

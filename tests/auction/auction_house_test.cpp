@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "services/contract/limits.h"
-#include "tests/auction/commands.h"
 #include "tests/auction/fake_log.h"
+#include "tests/auction/sale_commands.h"
 #include "tests/support/fake_service_client.h"
 #include "tests/support/feed_pages.h"
 #include "tests/support/manual_executor.h"
@@ -34,13 +34,15 @@ struct Owner {
     std::unique_ptr<AuctionHouse> house;
     FakeLog log;
 
-    explicit Owner(std::int64_t unix_us = start_us, std::int64_t earlier_outage_end_us = 0)
+    enum class Start : std::uint8_t { now, later };
+    explicit Owner(std::int64_t unix_us = start_us, std::int64_t earlier_served_us = 0,
+                   Start start = Start::now)
         : host(scheduler, unix_us),
           house(std::make_unique<AuctionHouse>(
-              host,
-              AuctionHouse::Options{.log_id = "L", .earlier_outage_end_us = earlier_outage_end_us},
+              host, AuctionHouse::Options{.log_id = "L", .earlier_served_us = earlier_served_us},
               std::nullopt)) {
         house->follow(log);
+        if (start == Start::later) return;
         log.start(*house);
         apply();
     }
@@ -59,10 +61,28 @@ struct Owner {
         log.apply();
         scheduler.run_ready();
     }
-    AuctionId make(std::int64_t duration_seconds = 0) {
-        const auto made = submit(create("Lamp", 50, duration_seconds));
+    // Returns the id of the command's lot or sale.
+    AuctionId make(Command command) {
+        const auto made = submit(std::move(command));
         apply();
-        return made->at(0).outcome->auction_id;
+        const Outcome& outcome = made->at(0).outcome.value();
+        return outcome.sale_id != 0 ? outcome.sale_id : outcome.auction_id;
+    }
+    AuctionId make(std::int64_t duration_seconds = 0) {
+        return make(create("Lamp", 50, duration_seconds));
+    }
+    void pass_s(std::int64_t seconds, bool has_gateway = false) {
+        for (std::int64_t i = 0; i < seconds; ++i) {
+            scheduler.advance_ms(1'000);
+            if (has_gateway) house->note_gateway_ms();
+            apply();
+            apply();
+        }
+    }
+    AuctionStatus status(AuctionId id) const { return book().find(id)->status; }
+    std::int64_t left_s(AuctionId id) const {
+        const Auction& lot = *book().find(id);
+        return (lot.in_log_time(lot.closing_time_us) - house->clock().now_us()) / second_us;
     }
 };
 
@@ -402,83 +422,197 @@ TEST_CASE("a refused expire command is submitted again later") {
     CHECK(o.book().last_index() == 3);
 }
 
+// ---- Outages and the clock ----
+
 // An owner that starts so long after the last entry of an earlier one, which has left an auction of
-// 30 seconds.
+// five minutes.
 struct Restarted : Owner {
-    explicit Restarted(std::int64_t outage_us) : Owner(start_us + outage_us) {
+    explicit Restarted(std::int64_t after_s, const ServedTimes& known = {},
+                       std::int64_t earlier_served_us = 0)
+        : Owner(start_us + after_s * second_us, earlier_served_us, Start::later) {
         Owner before;
-        id = before.make(30);
+        id = before.make(300);
+        log.attach(*house);
         log.restore(before.book().last_index(), before.book().serialize());
+        house->outages().learn(known);
         log.own(2);
-        advance_s(0);
     }
-    // Follows one that has started at `outage_end_us`.
-    Restarted(const Restarted& before, std::int64_t outage_end_us, std::int64_t unix_us)
-        : Owner(unix_us, outage_end_us), id(before.id) {
-        log.restore(before.book().last_index(), before.book().serialize());
-        log.own(3);
-        advance_s(0);
-    }
-    void advance_s(std::int64_t seconds) {
-        scheduler.advance_ms(seconds * 1'000);
-        for (int i = 0; i < 3; ++i) apply();
-    }
-    AuctionStatus status() const { return book().find(id)->status; }
 
     AuctionId id = 0;
 };
 
-TEST_CASE("an auction whose end has passed during an outage waits for the operator") {
-    CHECK(Restarted(40 * second_us).status() == AuctionStatus::ended);  // a short interruption
-    constexpr std::int64_t hold_s = limits::hold_after_outage_us / second_us;
-    Restarted waiting(3'600 * second_us);
-    waiting.advance_s(hold_s - 1);
-    CHECK(waiting.status() == AuctionStatus::open);
-    waiting.advance_s(1);
-    CHECK(waiting.status() == AuctionStatus::ended);
-
-    Restarted extended(3'600 * second_us);
-    extended.submit({.action = ExtendAuctions{60}});
-    extended.advance_s(59);
-    CHECK(extended.status() == AuctionStatus::open);
-    extended.advance_s(1);
-    CHECK(extended.status() == AuctionStatus::ended);
+TEST_CASE("a bid just after an outage is accepted, because the time is given back before it") {
+    Restarted o(600);
+    CHECK(o.submit(bid(o.id, "ann", 60))->at(0).refusal == SubmitError::no_leader);
+    o.log.apply();  // it has caught up
+    const auto answers = o.submit(bid(o.id, "ann", 60));
+    o.apply();
+    CHECK(answers->at(0).outcome->code == OutcomeCode::accepted);
+    CHECK(o.left_s(o.id) == 300);
+    CHECK(o.log.records.size() == 2);
 }
 
-TEST_CASE("a restart neither ends nor prolongs the wait after an outage") {
-    constexpr std::int64_t outage_end_us = start_us + 3'600 * second_us;
-    Restarted first(outage_end_us - start_us);
-    const AuctionId later = first.make(10);
-    Restarted second(first, outage_end_us, outage_end_us + 20 * second_us);
-    CHECK(second.book().find(later)->status == AuctionStatus::ended);
-    second.advance_s(limits::hold_after_outage_us / second_us - 21);
-    CHECK(second.status() == AuctionStatus::open);
-    second.advance_s(1);
-    CHECK(second.status() == AuctionStatus::ended);
-}
-
-TEST_CASE("a node that has run through an outage holds its auctions once the log has the outage") {
-    for (const bool is_logged : {false, true}) {
-        Owner o;
-        const AuctionId id = o.make(40);
-        o.log.lose_ownership();
-        o.scheduler.advance_ms(70'000);
-        const auto status_after = [&](std::int64_t seconds) {
-            o.apply();
-            o.scheduler.advance_ms(seconds * 1'000);
-            o.apply();
-            return o.book().find(id)->status;
-        };
-        o.log.own(2);
-        CHECK(status_after(1) == AuctionStatus::open);
-        const HouseSetup setup{.outage_until_s = start_us / second_us + 71};
-        if (is_logged) o.submit({.action = ChangeSetup{0, setup}});
-        CHECK(status_after(10) == (is_logged ? AuctionStatus::open : AuctionStatus::ended));
-        o.log.lose_ownership();
-        o.log.own(3);
-        CHECK(status_after(800) == (is_logged ? AuctionStatus::open : AuctionStatus::ended));
-        CHECK(status_after(100) == AuctionStatus::ended);
+TEST_CASE("an outage begins when the house has last served, and not at its last entry") {
+    const std::int64_t served_us = start_us + 290 * second_us;
+    for (const bool is_from_release_0_7 : {false, true}) {
+        const ServedTimes known{is_from_release_0_7 ? 0 : served_us};
+        Restarted soon(298, known, is_from_release_0_7 ? served_us : 0);
+        soon.pass_s(2);
+        CHECK(soon.status(soon.id) == AuctionStatus::ended);
+        Restarted later(330, known, is_from_release_0_7 ? served_us : 0);
+        later.apply();
+        later.apply();
+        CHECK(later.left_s(later.id) == 120);
     }
+}
+
+TEST_CASE("the time without a leader or with a full disk is given back, also if an entry is lost") {
+    Owner o;
+    const AuctionId id = o.make(600);
+    o.pass_s(590);
+    SUBCASE("leader") {
+        o.log.lose_ownership();
+        o.scheduler.advance_ms(200'000);
+        o.log.own(2);
+        o.log.apply();
+        REQUIRE(o.log.busy());
+        o.log.replace_by_other(3);
+        o.log.apply();
+        o.log.own(4);
+    }
+    SUBCASE("disk") {
+        o.log.refuse(AppendError::full);
+        o.scheduler.advance_ms(200'000);
+        o.log.refuse(AppendError::none);
+    }
+    o.pass_s(1);
+    CHECK(o.status(id) == AuctionStatus::open);
+    CHECK(std::abs(o.left_s(id) - 200) <= 2);
+}
+
+TEST_CASE("while a node knows only format 35, an outage extends all lots") {
+    Owner o;
+    o.house->set_common_rules(Command::rules_of_0_8 - 1);
+    const AuctionId id = o.make(30);
+    o.log.lose_ownership();
+    o.scheduler.advance_ms(200'000);
+    o.log.own(2);
+    o.apply();
+    o.apply();
+    CHECK(o.left_s(id) == 200);
+}
+
+TEST_CASE("without a gateway only anonymous lots without rules end, and the others get the time") {
+    Owner o;
+    const AuctionId plain = o.make(200);
+    const AuctionId ruled = o.make(create(proxy_rules(), 50, 200));
+    o.pass_s(199, true);
+    o.pass_s(75);
+    CHECK(o.status(plain) == AuctionStatus::ended);
+    CHECK(o.status(ruled) == AuctionStatus::open);
+    CHECK(o.house->hold_on(bid(ruled, "ann", 60)) == SubmitError::end_undecided);
+    o.pass_s(1, true);
+    CHECK(o.left_s(ruled) == 120);
+    CHECK(o.house->hold_on(bid(ruled, "ann", 60)) == SubmitError::none);
+}
+
+TEST_CASE("a lot ends with the first report of a gateway after its end, which is asked for then") {
+    Owner o;
+    const AuctionId id = o.make(create(proxy_rules(), 50, 5));
+    o.pass_s(4, true);
+    o.scheduler.advance_ms(700);
+    CHECK(o.house->note_gateway_ms() == 301);
+    o.pass_s(5);
+    CHECK(o.status(id) == AuctionStatus::open);
+    o.pass_s(1, true);
+    CHECK(o.status(id) == AuctionStatus::ended);
+}
+
+TEST_CASE("a house that has never had a gateway waits for none") {
+    Owner o;
+    const AuctionId id = o.make(create(proxy_rules(), 50, 20));
+    o.pass_s(20);
+    CHECK(o.status(id) == AuctionStatus::ended);
+}
+
+// A sale that opens next week, and an open one whose lot ends in an hour.
+struct TwoSales : Owner {
+    TwoSales() {
+        SaleDetails details = evening(start_us + 7 * 86'400 * second_us);
+        details.opens_at_us = details.closes_at_us - second_us;
+        next_week = make({.action = CreateSale{details}});
+        const SaleId today = make({.action = CreateSale{evening()}});
+        lot = make(lot_of(today));
+        make(steer(today, SaleStep::open));
+    }
+    SaleId next_week = 0;
+    AuctionId lot = 0;
+};
+
+TEST_CASE("a clock that jumps ahead and returns changes nothing, and a later outage counts") {
+    for (const std::int64_t step_s : {3'600, 30 * 86'400}) {
+        CAPTURE(step_s);
+        TwoSales o;
+        const std::string before = o.book().serialize();
+        o.host.unix_us += step_s * second_us;
+        o.pass_s(14 * 60);
+        CHECK(o.house->hold_on(bid(o.lot, "ann", 60)) == SubmitError::none);
+        o.host.unix_us -= step_s * second_us;
+        o.pass_s(36 * 60);
+        CHECK(o.book().serialize() == before);
+
+        o.log.lose_ownership();
+        o.scheduler.advance_ms(600'000);
+        o.log.own(2);
+        o.apply();
+        o.apply();
+        CHECK(o.left_s(o.lot) == 600);
+    }
+}
+
+TEST_CASE("a clock that jumps back and returns changes no end") {
+    TwoSales o;
+    o.host.unix_us -= 3'600 * second_us;
+    o.pass_s(15);
+    CHECK(o.left_s(o.lot) == 7'200 - 15);
+    o.host.unix_us += 3'600 * second_us + 1'000;
+    o.pass_s(15);
+    CHECK(o.left_s(o.lot) == 3'600 - 30);
+    CHECK(o.book().public_clock().offset_us() == 0);
+}
+
+TEST_CASE("a clock that was behind at a start returns at once, and the hidden time is a new step") {
+    TwoSales o;
+    o.host.unix_us -= 3'600 * second_us;
+    o.pass_s(15);
+    o.host.unix_us += (3'600 + 30) * second_us;
+    o.pass_s(15);
+    CHECK(o.book().public_clock().offset_us() == 0);
+    CHECK(o.left_s(o.lot) == 3'600 - 30);
+    o.pass_s(15 * 60);
+    CHECK(o.book().public_clock().offset_us() == 30 * second_us);
+}
+
+TEST_CASE("no lot ends while a step ahead is on probation, and a step that lasts is an outage") {
+    TwoSales o;
+    o.pass_s(3'500);
+    o.host.unix_us += 1'000 * second_us;
+    o.pass_s(15 * 60);
+    CHECK(o.status(o.lot) == AuctionStatus::open);
+    CHECK(o.house->hold_on(bid(o.lot, "ann", 60)) == SubmitError::end_undecided);
+    o.pass_s(2);
+    CHECK(o.book().public_clock().offset_us() == 1'000 * second_us);
+    CHECK(o.left_s(o.lot) == 999);
+    CHECK(o.house->hold_on(bid(o.lot, "ann", 60)) == SubmitError::none);
+}
+
+TEST_CASE("a step that concerns no announced time is followed after ten seconds") {
+    Owner o;
+    const AuctionId id = o.make(60);
+    o.host.unix_us += 3'600 * second_us;
+    o.pass_s(12);
+    CHECK(o.book().public_clock().offset_us() == 3'600 * second_us);
+    CHECK(o.left_s(id) == 48);
 }
 
 TEST_CASE("a new owner ends auctions only after it has applied an entry of its own epoch") {
@@ -497,9 +631,9 @@ TEST_CASE("a new owner ends auctions only after it has applied an entry of its o
 
 TEST_CASE("an owner that continues its epoch ends the auctions that are due") {
     Owner o;
-    const AuctionId id = o.make(10);
+    const AuctionId id = o.make(5);
     o.log.lose_ownership();
-    o.scheduler.advance_ms(11'000);
+    o.scheduler.advance_ms(6'000);
     CHECK_FALSE(o.log.busy());
     o.log.continue_ownership();
     o.scheduler.advance_ms(100);

@@ -64,21 +64,47 @@ TEST_CASE("an older auction keeps its announced end, and so does one from before
     }
 }
 
-TEST_CASE("an auction whose announced end has passed ends at once") {
-    TimedBook b;
-    const auto id = b.make("Lamp", 50, 1'800);
-    b.now_us += 15 * minute_us;
-    b.apply(set_clock(hour_us));
-    CHECK(b.apply(bid(id, "ann", 60)).outcome.code == OutcomeCode::not_open);
-    REQUIRE(b.book.due_auctions(b.now_us, 9).size() == 1);
-    CHECK(event_names(b.apply(expire(id))) == "ended");
-    CHECK(public_end(b, id) == b.now_us + hour_us);
+TEST_CASE("a step and its reversal change no end, also of a lot that the step has made overdue") {
+    for (const std::int64_t offset_us : {hour_us, -hour_us}) {
+        CAPTURE(offset_us);
+        TimedBook b;
+        const auto old = b.make("Lamp", 50, 3'000);
+        b.now_us += 11 * minute_us;
+        const auto recent = b.make("Desk", 50, 3'000);
+        const std::int64_t ends_us[] = {public_end(b, old), public_end(b, recent)};
+        b.now_us += 9 * minute_us;
+        b.apply(set_clock(offset_us));
+        b.now_us += 5 * minute_us;
+        b.apply(set_clock(0));
+        CHECK(public_end(b, old) == ends_us[0]);
+        CHECK(public_end(b, recent) == ends_us[1]);
+        CHECK(b.apply(bid(old, "ann", 60)).outcome.code == OutcomeCode::accepted);
+        end_with_proof(b, old);
+    }
 }
 
-TEST_CASE("a correction of the clock does not reopen an auction") {
+TEST_CASE("before format 36, a correction ends a lot at once, and its reversal skips that lot") {
+    TimedBook b;
+    const auto apply_old = [&b](Command command) {
+        command.rules_version = Command::rules_of_0_8 - 1;
+        return b.apply(std::move(command));
+    };
+    const auto id = apply_old(create("Lamp", 50, 1'800)).outcome.auction_id;
+    b.now_us += 15 * minute_us;
+    apply_old(set_clock(hour_us));
+    CHECK(public_end(b, id) == b.now_us + hour_us);
+    b.now_us += second_us;
+    CHECK(event_names(apply_old(set_clock(0))).empty());
+    CHECK(apply_old(bid(id, "ann", 60)).outcome.code == OutcomeCode::not_open);
+    CHECK(event_names(apply_old(expire(id))) == "ended");
+    check_every_proof(b.book);
+}
+
+TEST_CASE("a correction of the clock does not reopen an auction that has ended") {
     TimedBook b;
     const auto id = b.make("Lamp", 50, 60);
     b.now_us += 20 * minute_us;
+    b.apply(expire(id));
     CHECK(event_names(b.apply(set_clock(-hour_us))).empty());
     CHECK(b.apply(bid(id, "ann", 60)).outcome.code == OutcomeCode::not_open);
     CHECK(public_end(b, id) == start_us + minute_us);
@@ -137,6 +163,26 @@ TEST_CASE("past times do not change, also after a restore from a snapshot") {
     CHECK(rendered.find(R"("timestamp":1700003605)") != std::string::npos);
     const LiveBook read(AuctionBook::deserialize(live.book().serialize()));
     CHECK(json_of(read, id) == rendered);
+}
+
+TEST_CASE("clients can compute a falling price after a correction of the clock") {
+    for (const std::int64_t started_us : {start_us, start_us + 1'000}) {  // a recent lot, or not
+        for (const std::int64_t duration_s : {0, 7'200}) {
+            CAPTURE(started_us);
+            CAPTURE(duration_s);
+            LiveBook live;
+            Command command = create(format_rules(Format::dutch), 200, duration_s);
+            command.time_us = start_us;
+            const auto id = live.apply(command, nullptr).auction_id;
+            command = set_clock(-hour_us, started_us);
+            command.time_us = start_us + 2 * minute_us;
+            live.apply(command, nullptr);
+            std::string text;
+            live.document(id)->append_json(text, live.document(id)->current());
+            const std::int64_t opens_s = started_us == start_us ? 1'699'996'400 : 1'700'000'000;
+            CHECK(text.find("\"opens_at\":" + std::to_string(opens_s)) != std::string::npos);
+        }
+    }
 }
 
 TEST_CASE("the proof of an auction holds after corrections of the clock") {

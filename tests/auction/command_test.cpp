@@ -231,6 +231,9 @@ std::vector<Command> all_samples() {
     all.push_back({.action = SetClockOffset{-5, start_us}});
     all.push_back(set("house", "Gavel", SetSetting::When::exists));
     all.push_back({.action = ExtendAuctions{600}});
+    all.push_back({.action = SetClockOffset{5, start_us, true}});
+    all.push_back({.action = GiveTimeBack{start_us, start_us - 1}});
+    all.push_back({.action = MoveLot{7, -5}});
     all.push_back(with_seed(create(proxy_rules(), 50)));
     all.push_back(with_seed(prepare("t-1", create(proxy_rules(), 50))));
     return all;

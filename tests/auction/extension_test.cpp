@@ -105,18 +105,13 @@ TEST_CASE("a locked auction is extended, too") {
     CHECK(b.book.next_due_us() == start_us + 11 * one_minute_us);
 }
 
-TEST_CASE("auctions that had to end until a time are held, others are not") {
+TEST_CASE("auctions that are held are not due, others are") {
     TimedBook b;
-    b.make("ended", 50, 60);
+    const auto held = b.make("held", 50, 60);
     const auto next = b.make("next", 50, 180);
-    AuctionRules later = proxy_rules();
-    later.opens_at_us = start_us + one_minute_us;
-    const auto opens = b.apply(create(later, 50, 600)).outcome.auction_id;
-    const std::int64_t held_us = start_us + 2 * one_minute_us;
-    CHECK(b.book.next_due_us(held_us) == start_us + one_minute_us);
-    CHECK(b.book.due_auctions(held_us, 9, held_us) == std::vector{opens});
-    CHECK(b.book.due_auctions(start_us + 3 * one_minute_us, 9, held_us) ==
-          std::vector{opens, next});
+    const auto is_held = [held](AuctionId id, std::int64_t) { return id == held; };
+    CHECK(b.book.next_due_us(is_held) == start_us + 3 * one_minute_us);
+    CHECK(b.book.due_auctions(start_us + 3 * one_minute_us, 9, is_held) == std::vector{next});
 }
 
 TEST_CASE("the proof of an extended auction holds") {

@@ -13,8 +13,9 @@ namespace gavel::auction {
 // A log whose owner, epoch and disk the test controls. apply() applies the appended entries.
 class FakeLog : public CommandLog {
   public:
+    void attach(StateMachine& reader) { reader_ = &reader; }
     void start(StateMachine& reader) {
-        reader_ = &reader;
+        attach(reader);
         own(1);
     }
 

@@ -183,7 +183,7 @@ TEST_CASE("restore: one of an earlier format asks only for the desk's payments")
     b.done({.action = BeginGeneration{"0123456789ab"}});
     CHECK(b.book.last_restore() == LastRestore());
     b.rules_version = format_version;
-    b.done({.action = FinishRestore()});
+    b.done({.action = FinishRestore{.has_desk_payments = true}});
     CHECK(!b.book.billing().cards().awaits_desk_payments);
     CHECK(b.book.billing().cards().awaits_provider_payments());
     CHECK(b.book.billing().next_number() == 1);

@@ -30,6 +30,9 @@ DELIBERATE = [
                r"gateway GET /api/setup json\.backup: was None, is \{.*/scheduled-backup'",
                oldest="0.5"),
 
+    # A falling price goes back by the time for which the folder was not open.
+    Deliberate("0.8", "Outages", r"webhook message auction\.extended: is new: ", after_s=7_200),
+
     # A lot had the time of its bill's last payment, and now has that of its own.
     *(Deliberate("0.7", "Paid lots", change, oldest="0.4") for change in (
         r"gateway GET /api/settlement json\.winners\[\]\.lots\[\]\.settlement\.paid_at: "

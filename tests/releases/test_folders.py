@@ -72,7 +72,7 @@ class Folder:
         setup = self.recording["setup"]
         return open_folder(EXECUTABLE, self.archive,
                            setup | {"settings": setup["settings"] | settings},
-                           self.recording["time"] + seconds_later)
+                           self.recording["time"] + seconds_later, has_outages=seconds_later > 10)
 
     def accidental(self, found):
         return accidental(self.archive.parent.name, found, self.later_s)

@@ -16,12 +16,11 @@ if(GAVEL_SANITIZE)  # the other classes need libfaketime, which does not work wi
   set(cases_of_gift_receipts Receipts)
   set(cases_of_large_sales Previews)
   set(cases_of_returning_machines Members)
-  set(cases_of_expiry Expiry)
 endif()
 
 set(left_out load_generator)  # tests/evaluation runs it
 if(GAVEL_SANITIZE)  # all their cases need libfaketime
-  list(APPEND left_out alarms ledger_archive evening restore_wait repetitions ticket_rush)
+  list(APPEND left_out alarms ledger_archive outages evening restore_wait repetitions ticket_rush)
 endif()
 if(NOT is_release)
   list(APPEND left_out executable)

@@ -71,6 +71,7 @@ const WITHOUT_DETAILS = {
   not_open: texts.errors.notOpen,
   too_low: texts.errors.tooLow,
   over_limit: texts.errors.overLimit,
+  lots_end_too_early: texts.errors.endsTooEarly,
 };
 
 const BY_STATUS = {

@@ -277,6 +277,9 @@ Response answer_for(SubmitError refusal) {
             return JSONResponse::error(409,
                                        "this auction is on hold until an operator intervenes, "
                                        "because the servers' clocks disagree");
+        case SubmitError::end_undecided:
+            return JSONResponse::unavailable(
+                "this auction may get more time because of an outage, try again");
         case SubmitError::old_node:
             return JSONResponse::unavailable(
                 "this is not possible until all nodes of the cluster are upgraded", 60);

@@ -6,6 +6,7 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/house_setup_handler.h"
 #include "services/auction/api/mails/handlers.h"
+#include "services/auction/api/outage_handler.h"
 #include "services/auction/api/repository_handler.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/contract/api/unknown_names.h"
@@ -55,6 +56,7 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
     add(mail_facts_handler(house_));
     add(requests_handler(submitter_));
     add(house_setup_handler(attachments, people_));
+    add(outage_handler(submitter_));
     add(repository_handler(attachments.house()));
     add(accounts_handler(submitter_, people_));
     add(codes_handler(house_));

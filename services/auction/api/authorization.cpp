@@ -296,6 +296,8 @@ class Authorization {
     void operator()(const ExpireAuction&) const {}
     void operator()(const SteerLot&) const {}
     void operator()(const SetClockOffset&) const {}
+    void operator()(const GiveTimeBack&) const {}
+    void operator()(const MoveLot&) const {}
     void operator()(const RecallAuction&) const {}
     void operator()(const RecallLedger&) const {}
     void operator()(const CardFact&) const {}

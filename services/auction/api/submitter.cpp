@@ -247,6 +247,8 @@ void Submitter::admit(Command&& command, Sender sender) {
     const std::int64_t began_us = sender.began_us;
     Render& render = sender.render;
     const Reply& reply = sender.reply;
+    const SubmitError hold = house_.hold_on(command);
+    if (hold != SubmitError::none && !book.first_outcome(command)) return reply(answer_for(hold));
     if (answer_if_final(command, sender) || answer_if_missed(command, sender)) return;
     if (command.idempotency && cannot_spend(caller, book.accounts())) {
         Command without_key = command;

@@ -81,6 +81,8 @@ GAVEL_ACTION(ActLive,            needs_auction,      nullptr,      client,      
 GAVEL_ACTION(ExpireAuction,      always,             nullptr,      client,      own,       none)
 GAVEL_ACTION(ExtendAuctions,     always,             nullptr,      client,      own,       none)
 GAVEL_ACTION(SetClockOffset,     always,             nullptr,      client,      own,       none)
+GAVEL_ACTION(GiveTimeBack,       always,             nullptr,      client,      none,      none)
+GAVEL_ACTION(MoveLot,            always,             nullptr,      client,      own,       none)
 GAVEL_ACTION(MarkSettlement,     always,             nullptr,      client,      after_end, none)
 GAVEL_ACTION(OfferLot,           always,             nullptr,      client,      after_end, none)
 GAVEL_ACTION(AnswerLotOffer,     needs_limit,        nullptr,      bidder,      after_end, none)

@@ -275,6 +275,11 @@ struct Auction {
         if (status == AuctionStatus::scheduled) return in_log_time(rule_state->opened_us);
         return status == AuctionStatus::open ? in_log_time(closing_time_us) : 0;
     }
+    // It is not over, and the passing of time opens it, ends it or lowers its price.
+    bool is_timed() const {
+        if (is_over(status)) return false;
+        return closing_time_us != 0 || due_us() != 0 || rules_or_plain().dutch.has_value();
+    }
     // Its closing time has come at this log time. The status stays until the expire command.
     bool time_is_over(std::int64_t log_us) const {
         return closing_time_us != 0 && !waits_for_sale() && log_us >= in_log_time(closing_time_us);

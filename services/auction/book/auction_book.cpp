@@ -63,6 +63,11 @@ const std::string* caller_for_rules(const AuctionBook& book, const Auction& lot,
     return is_seller ? &lot.rule_state->rules.seller : book.bidding_caller(command);
 }
 
+bool must_wait(const AuctionBook& book, AuctionId id, std::int64_t due_us,
+               const AuctionBook::IsHeld& is_held) {
+    return is_held_by_restore(book, id) || (is_held && is_held(id, due_us));
+}
+
 // An action belongs to billing if a module in billing/ has a decide() for it, in one of three
 // forms.
 template <class T, class... Target>
@@ -651,33 +656,31 @@ void AuctionBook::insert(std::unique_ptr<Auction> auction) {
     auctions_.add(std::move(auction));
 }
 
-std::optional<std::int64_t> AuctionBook::next_due_us(std::int64_t held_us) const {
+std::optional<std::int64_t> AuctionBook::next_due_us(const IsHeld& is_held) const {
     std::optional<std::int64_t> of_sale;
     for (const auto& [unix_us, id] : sales_.due()) {
-        if (is_held_by_restore(*this, id)) continue;
+        if (must_wait(*this, id, clock_.to_log_us(unix_us), is_held)) continue;
         of_sale = clock_.to_log_us(unix_us);
         break;
     }
     for (const auto& [due_us, id] : auctions_.due()) {
-        if (is_held_by_restore(*this, id)) continue;
-        if (due_us > held_us || !auctions_.at(id).time_is_over(held_us)) {
-            return std::min(due_us, of_sale.value_or(due_us));
-        }
+        if (must_wait(*this, id, due_us, is_held)) continue;
+        return std::min(due_us, of_sale.value_or(due_us));
     }
     return of_sale;
 }
 
 std::vector<AuctionId> AuctionBook::due_auctions(std::int64_t now_us, std::size_t max_count,
-                                                 std::int64_t held_us) const {
+                                                 const IsHeld& is_held) const {
     std::vector<AuctionId> due;
     for (const auto& [unix_us, id] : sales_.due()) {
-        if (clock_.to_log_us(unix_us) > now_us || due.size() == max_count) break;
-        if (!is_held_by_restore(*this, id)) due.push_back(id);
+        const std::int64_t due_us = clock_.to_log_us(unix_us);
+        if (due_us > now_us || due.size() == max_count) break;
+        if (!must_wait(*this, id, due_us, is_held)) due.push_back(id);
     }
     for (const auto& [due_us, id] : auctions_.due()) {
         if (due_us > now_us || due.size() == max_count) break;
-        const bool is_held = due_us <= held_us && auctions_.at(id).time_is_over(held_us);
-        if (!is_held && !is_held_by_restore(*this, id)) due.push_back(id);
+        if (!must_wait(*this, id, due_us, is_held)) due.push_back(id);
     }
     return due;
 }

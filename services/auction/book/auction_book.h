@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -19,6 +20,7 @@
 #include "services/auction/book/public_clock.h"
 #include "services/auction/book/tables/account_table.h"
 #include "services/auction/book/tables/auction_table.h"
+#include "services/auction/book/tables/last_outage.h"
 #include "services/auction/book/tables/last_restore.h"
 #include "services/auction/book/tables/message_table.h"
 #include "services/auction/book/tables/receipt_key.h"
@@ -176,6 +178,7 @@ class AuctionBook {
     // The id of each restore of the log, by its entry (BeginGeneration).
     const std::map<std::uint64_t, std::string>& generations() const { return generations_; }
     const LastRestore& last_restore() const { return restore_; }
+    const LastOutage& last_outage() const { return outage_; }
     // The oldest first; the last one signs. Empty until the first command of version 26.
     const std::vector<ReceiptKey>& receipt_keys() const { return receipt_keys_; }
     const DailyHeads& daily_heads() const { return daily_heads_; }
@@ -187,14 +190,15 @@ class AuctionBook {
     std::uint8_t rules_version() const { return rules_version_; }
     // Log time of the last command.
     std::int64_t time_us() const { return time_us_; }
+    // True for an auction or sale that must wait, although it is due at that log time.
+    using IsHeld = std::function<bool(AuctionId id, std::int64_t due_us)>;
     // Log time at which the next auction or sale opens or ends by itself. Locked auctions do
-    // neither. Leaves out auctions that had to end until `held_us`, and all ends while the house
-    // waits after a restore.
-    std::optional<std::int64_t> next_due_us(std::int64_t held_us = 0) const;
+    // neither. Leaves out those that are held, and all ends while the house waits after a restore.
+    std::optional<std::int64_t> next_due_us(const IsHeld& is_held = {}) const;
     // The auctions and sales that open or end by themselves until that time, the earliest first.
     // Leaves out the same ones.
     std::vector<AuctionId> due_auctions(std::int64_t now_us, std::size_t max_count,
-                                        std::int64_t held_us = 0) const;
+                                        const IsHeld& is_held = {}) const;
 
     // The whole book as bytes; equal books give equal bytes. Defined in snapshot/snapshot.cpp.
     std::string serialize() const;
@@ -260,6 +264,7 @@ class AuctionBook {
     Outcome decide(Auction& auction, const AnswerLotOffer& answer, const Command& command);
     Outcome decide(Auction& auction, const CorrectAuction& correct, const Command& command);
     Outcome decide(Auction& auction, const SteerLot& act, const Command&);
+    Outcome decide(Auction& auction, const MoveLot& move, const Command&);
     Outcome decide(Auction& auction, const ActLive& act, const Command& command);
     Outcome decide(Auction& auction, const CopyLot& copy, const Command& command);
     Outcome decide(const CreateAuction& create, const Command&);
@@ -276,8 +281,9 @@ class AuctionBook {
     Outcome decide(const AbortTransaction& abort, const Command&);
     Outcome decide(const FinishTransaction& finish, const Command&);
     Outcome decide(const SetSetting& change, const Command&);
-    Outcome decide(const SetClockOffset& change, const Command&);
-    Outcome decide(const ExtendAuctions& extension, const Command&);
+    Outcome decide(const SetClockOffset& change, const Command& command);
+    Outcome decide(const ExtendAuctions& extension, const Command& command);
+    Outcome decide(const GiveTimeBack& outage, const Command&);
     Outcome decide(const RemoveImage& removal, const Command&);
     Outcome decide(const MarkSettlement& mark, const Command& command);
     Outcome decide(const RecallAuction& recall, const Command&);
@@ -353,12 +359,26 @@ class AuctionBook {
     OutcomeCode remove_lot(Sale& sale, AuctionId id, const Command& command);
     void steer(Auction& auction, const SteerLot& act);
     // Gives the lots from the position `first` to the one before `end` their ends in the sale.
-    void schedule(const Sale& sale, std::size_t first, std::size_t end, const Command& command);
+    // `before` is the schedule that an edit has replaced.
+    void schedule(const Sale& sale, std::size_t first, std::size_t end, const Command& command,
+                  const SaleDetails* before = nullptr);
+    void move_own_ends(const Sale& sale, std::int64_t by_us, const Command& command);
     // The lots of a preview from this position on may have other places among the ends.
     void displace(Sale& sale, std::size_t first);
     void end_burst(Sale& sale);
     // The lot has left its place in the catalogue: it has a new number or end, or is over.
     void reorder(Auction& auction, const std::string& lot_number);
+
+    // Outages and the clock (decisions/outages.cpp, decisions/clock.cpp).
+    // These two move sales and note the outage. They return how far each lot must move.
+    using LotMoves = std::map<AuctionId, std::int64_t>;
+    LotMoves give_time_back(const GiveTimeBack& outage);
+    // The clock has been set back by this time, to before the end of the last outage.
+    LotMoves take_time_back(std::int64_t step_us);
+    // Also adds the act to the lot's journal.
+    void move_lot(Auction& auction, std::int64_t by_us, std::string entered_by = {});
+    // Changes the offset of the auction's own clock.
+    void shift_clock(Auction& auction, std::int64_t change_us);
 
     // Live lots (decisions/live.cpp). The acts have been checked.
     void apply_live(Auction& auction, const LiveMove& move);
@@ -376,7 +396,6 @@ class AuctionBook {
                                std::optional<std::int64_t> affordable_units,
                                OutcomeCode without_rules, ApplyRules action);
     Outcome vote_to_close(AuctionId id);
-    std::int64_t shift_clock(Auction& auction, std::int64_t change_us);
     void add_act(Auction& auction, Action action, std::string entered_by = {});
     Receipt append_to_journal(Auction& auction, const JournalAct& act);
     void add_receipt_key(const Command& command);
@@ -424,6 +443,7 @@ class AuctionBook {
     MessageTable messages_;
     std::map<std::uint64_t, std::string> generations_;
     LastRestore restore_;
+    LastOutage outage_;
     std::vector<ReceiptKey> receipt_keys_;
     // These two are of the command that apply() is applying.
     std::vector<BookEvent> events_;

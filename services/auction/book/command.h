@@ -106,11 +106,27 @@ struct CancelAuction {
     bool operator==(const CancelAuction&) const = default;
 };
 
-// An operator moves the end of all open auctions that have one, after an outage. An auction whose
-// end has passed, but which has not ended yet, gets this time from now on.
+// An operator moves the end of all open auctions that have one, and takes falling prices back. An
+// auction whose end has passed, but which has not ended yet, gets this time from now on.
 struct ExtendAuctions {
     std::int64_t seconds = 0;  // 1 to limits::max_extension_seconds
     bool operator==(const ExtendAuctions&) const = default;
+};
+
+// The owner of the log appends this when an outage is over (decisions/outages.h). Both members are
+// the log time at which it began; 0 leaves those lots out.
+struct GiveTimeBack {
+    std::int64_t direct_since_us = 0;   // for the lots that need no gateway
+    std::int64_t gateway_since_us = 0;  // for all other lots, and for sales
+    bool operator==(const GiveTimeBack&) const = default;
+};
+
+// Moves all times of one lot by the same amount. It is an act of journals, which other commands
+// add.
+struct MoveLot {
+    AuctionId auction_id = 0;
+    std::int64_t by_us = 0;  // negative: earlier
+    bool operator==(const MoveLot&) const = default;
 };
 
 // The house marks the lots of auctions as paid and collected, or takes the marks back. Marks that
@@ -170,6 +186,7 @@ struct ExpireAuction {
 struct SetClockOffset {
     std::int64_t offset_us = 0;   // Unix time minus log time, from now on
     std::int64_t started_us = 0;  // log time at which the owner's process started
+    bool is_outage = false;       // bidders get back the time that the clock has skipped
     bool operator==(const SetClockOffset&) const = default;
 };
 
@@ -445,7 +462,7 @@ struct FinishRestore {
     std::optional<std::uint64_t> last_number = {};    // as in SkipInvoiceNumbers
     std::optional<std::int64_t> extend_seconds = {};  // as in ExtendAuctions, or 0
     bool sends_mails = false;                         // those that have waited
-    bool has_desk_payments = true;                    // as ConfirmRestore states it
+    bool has_desk_payments = false;                   // as ConfirmRestore states it
     bool operator==(const FinishRestore&) const = default;
 };
 
@@ -504,7 +521,7 @@ using ActionVariant = std::variant<
     CardFact, GiveUpRefund, ChangeGuests, CopyLot, SaveCard, RemoveCard, ConsentToCharges,
     ChargeCards, GiveUpCharges, AssignPayment, ConfirmRestore, AddReceiptKey, ChangeSetup,
     FinishRestore, NoteRequest, ChangeDelivery, SendAnnouncement, ReleaseTickets, ChangeSeats,
-    RecordArrival, UndoPayment>;
+    RecordArrival, UndoPayment, GiveTimeBack, MoveLot>;
 
 // Only command.cpp compiles these members, which have a branch for each alternative.
 struct Action : ActionVariant {

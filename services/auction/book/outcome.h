@@ -89,6 +89,7 @@ enum class SubmitError : std::uint8_t {
     keys_unreadable,     // the disk may have its idempotency key, and cannot be read now
     archive_unreadable,  // the ledger that it needs is on disk, and cannot be read now
     clocks_disagree,     // the servers' clocks differ, and by one of them its auction has ended
+    end_undecided,       // the end of its auction has passed, and an outage may move it
 };
 
 // Receives the outcome of a command. Null unless the error is `none`.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <deque>
+#include <optional>
 
 #include "services/auction/book/format/clock_offset.h"
 #include "services/auction/book/format/codec.h"
@@ -31,6 +32,15 @@ class PublicClock {
     // Each log time is the Unix time.
     bool was_never_corrected() const { return changes_.empty(); }
     std::int64_t offset_us() const { return changes_.empty() ? 0 : changes_.back().offset_us; }
+    struct Step {
+        std::int64_t at_us = 0;           // log time
+        std::int64_t from_offset_us = 0;  // the offset before it
+    };
+    std::optional<Step> last_step() const {
+        if (changes_.empty()) return std::nullopt;
+        return Step{changes_.back().since_us,
+                    changes_.size() == 1 ? 0 : changes_[changes_.size() - 2].offset_us};
+    }
     // REQUIRES: `log_us` is not before the last change.
     void change(std::int64_t log_us, std::int64_t offset_us) {
         changes_.push_back({log_us, offset_us});

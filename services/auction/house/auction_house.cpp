@@ -7,6 +7,7 @@
 
 #include "common/base/mutant.h"
 #include "common/logging/logging.h"
+#include "services/auction/book/decisions/outages.h"
 #include "services/auction/book/decisions/restores.h"
 #include "services/auction/book/heads.h"
 #include "services/auction/book/persons/key_forms.h"
@@ -16,17 +17,12 @@ namespace gavel::auction {
 
 namespace {
 
-constexpr std::int64_t clock_check_ms = 1'000;
+constexpr std::int64_t tick_ms = 1'000;
+constexpr std::int64_t least_gateway_pause_ms = 20;
 constexpr std::int64_t confirm_again_ms = 100;
 constexpr std::int64_t events_check_ms = 100;
 constexpr int events_checks = 100;
 constexpr std::size_t snapshot_step_bytes = 128 * 1024;  // less than a millisecond
-
-// In Unix time; 0: the log has no outage. The log has whole seconds, so this rounds up.
-std::int64_t end_of_logged_outage_us(const AuctionBook& book) {
-    const std::int64_t until_s = book.accounts().setup().outage_until_s;
-    return until_s == 0 ? 0 : (until_s + 1) * 1'000'000;
-}
 
 }  // namespace
 
@@ -40,11 +36,21 @@ AuctionHouse::AuctionHouse(Host& host, Options options,
       }) {
     if (snapshot) take_state(snapshot->state);
     const std::uint64_t snapshot_index = live_.book().last_index();
-    if (options_.events_path.empty()) {
+    if (!options_.events_path.empty()) {
+        store_ = std::make_unique<EventStore>(options_.events_path, options_.log_id);
+    }
+    const auto append = std::bind_front(&AuctionHouse::submit, this);
+    const auto rules = [this] { return rules_version(); };
+    outages_.emplace(OutageWatch::Parts{live_.book(), clock_, append, rules,
+                                        std::bind_front(&AuctionHouse::keep_served, this),
+                                        options_.has_own_gateway},
+                     store_ ? store_->served_at_start() : ServedTimes(),
+                     options_.earlier_served_us);
+    clock_watch_.emplace(ClockWatch::Parts{live_.book(), clock_, *outages_, append, rules});
+    if (!store_) {
         feed_ = std::make_unique<EventFeed>(host.loop(), nullptr, nullptr, snapshot_index);
         return;
     }
-    store_ = std::make_unique<EventStore>(options_.events_path, options_.log_id);
     events_thread_ = host.make_thread("events", {.background = true});
     repair_thread_ = host.make_thread("repair", {.background = true});
     archive_thread_ = host.make_thread("archive");
@@ -68,7 +74,6 @@ AuctionHouse::~AuctionHouse() {
 void AuctionHouse::take_state(const std::string& state) {
     live_ = LiveBook(read_snapshot(state));
     clock_.saw_stamp(live_.book().time_us(), live_.book().public_clock().offset_us());
-    note_time_before_start();
     logged_days_ = live_.book().daily_heads().days().size();
 }
 
@@ -139,6 +144,7 @@ void AuctionHouse::abort_abandoned_try(const Command& prepare) {
 }
 
 void AuctionHouse::submit(Command command, Done done) {
+    if (owns_log_ && !note_service()) return done(refusal_of(log_->append_error()), nullptr);
     if (command.action.is<PrepareTransaction>() && owns_log_) abort_abandoned_try(command);
     if (owns_log_ && lock_queue_.keep_if_locked(command, done)) return;
     command.rules_version = rules_version();
@@ -163,7 +169,6 @@ void AuctionHouse::submit(Command command, Done done) {
         done(refusal_of(log_->append_error()), nullptr);
         return;
     }
-    if (is_disputed_bid(command)) return done(SubmitError::clocks_disagree, nullptr);
     if (!feed_->has_room()) {
         done(SubmitError::overloaded, nullptr);
         return;
@@ -333,9 +338,7 @@ void AuctionHouse::withdrawn(std::uint64_t first) {
 
 void AuctionHouse::apply(const std::vector<LogEntry>& entries) {
     applied_.reserve(entries.size());
-    const std::int64_t known_outage_us = end_of_logged_outage_us(live_.book());
     for (const auto& entry : entries) apply_entry(entry);
-    const std::int64_t outage_us = end_of_logged_outage_us(live_.book());
     const std::uint64_t index = live_.book().last_index();
     // A vote to commit changes no view, and the decision usually follows it at once.
     const bool is_vote = entries.size() == 1 && applied_.size() == 1 &&
@@ -357,11 +360,6 @@ void AuctionHouse::apply(const std::vector<LogEntry>& entries) {
         }
     }
     lock_queue_.resubmit_unlocked();
-    if (outage_us != known_outage_us && expiry_ && disputed_us() == 0) {
-        const std::int64_t end_us = outage_us - live_.book().public_clock().offset_us();
-        const std::int64_t now_us = clock_.now_us();
-        if (now_us - end_us < limits::short_outage_us) expiry_->hold(std::min(end_us, now_us));
-    }
     watch_time();
 }
 
@@ -404,12 +402,11 @@ void AuctionHouse::apply_command(const LogEntry& entry, std::unique_ptr<Submissi
     // The command of a caller here needs no second decoding.
     Outcome outcome =
         own ? live_.apply(own->command, events) : live_.apply(decode(entry.record.view()), events);
-    note_time_before_start();
     if (!own) return;
     outcome.is_replayed = outcome.index != entry.index;
     if (own->command.action.is<ExtendAuctions>() && !outcome.is_replayed &&
-        outcome.code == OutcomeCode::accepted) {
-        settle_dispute("the operator has extended the auctions");
+        outcome.code == OutcomeCode::accepted && !outages_->is_giving_back()) {
+        clock_watch_->settle_dispute("the operator has extended the auctions");
     }
     const bool is_locked =
         outcome.code == OutcomeCode::locked || outcome.code == OutcomeCode::in_transaction;
@@ -425,12 +422,12 @@ void AuctionHouse::apply_command(const LogEntry& entry, std::unique_ptr<Submissi
 void AuctionHouse::watch_time() {
     if (!owns_log_ || !is_caught_up_owner()) return;
     if (!expiry_) {
-        expiry_ = std::make_unique<ExpiryWatch>(
-            scheduler(), live_.book(), clock_, hold_after_outage(),
-            [this](Command command, Done done) { submit(std::move(command), std::move(done)); });
+        expiry_ = std::make_unique<ExpiryWatch>(scheduler(), live_.book(), clock_,
+                                                std::bind_front(&AuctionHouse::is_held, this),
+                                                std::bind_front(&AuctionHouse::submit, this));
         scheduler().cancel(clock_timer_);
-        announce_dispute();
-        correct_clock();
+        clock_watch_->begin();
+        return tick();
     }
     expiry_->pause_until(results_held_until_us());
     expiry_->schedule_next();
@@ -444,113 +441,75 @@ std::int64_t AuctionHouse::results_held_until_us() const {
     return now_us < until_us && RepositoryState::of(live_.book()).is_in_use ? until_us : 0;
 }
 
-void AuctionHouse::note_time_before_start() {
-    const std::int64_t time_us = live_.book().time_us();
-    if (time_us < clock_.started_us()) last_before_start_us_ = time_us;
-}
-
-// The log does not say when an outage began, but it was after the last entry from before this
-// start. Another owner has ended all auctions that had to end while it was there, so only those
-// that ended before this start, and without any owner, are held.
-//
-// A process can also run through an outage, as a node does whose cluster loses its majority. Then
-// only ChangeSetup records the outage. So after a long time without commands, overdue auctions
-// wait a few seconds for that entry.
-ExpiryWatch::Hold AuctionHouse::hold_after_outage() const {
-    constexpr std::int64_t report_wait_us = 5'000'000;
-    const AuctionBook& book = live_.book();
-    const std::int64_t now_us = clock_.now_us();
-    const std::int64_t offset_us = book.public_clock().offset_us();
-    std::int64_t started_us = clock_.started_us();
-    if (started_us - last_before_start_us_ < limits::short_outage_us) {
-        started_us = std::min(started_us, options_.earlier_outage_end_us - offset_us);
-    }
-    started_us = std::max(started_us, std::min(end_of_logged_outage_us(book) - offset_us, now_us));
-    const auto count_ended = [&book](std::int64_t end_us) {
-        return book.due_auctions(end_us, limits::max_ended_at_once, 0).size() -
-               book.due_auctions(end_us, limits::max_ended_at_once, end_us).size();
-    };
-    const std::int64_t until_us = started_us + limits::hold_after_outage_us;
-    const std::size_t held = now_us < until_us ? count_ended(started_us) : 0;
-    if (held == 0) {
-        const bool was_silent = now_us - book.time_us() >= limits::short_outage_us;
-        if (was_silent && count_ended(now_us) > 0) return {now_us, now_us + report_wait_us};
-        return {};
-    }
-    service_logger("auction_service")
-        ->warn(
-            "the end of at least {} auctions has passed during an outage; they end in {} minutes, "
-            "unless `gavel extend` gives them more time before",
-            held, (until_us - clock_.now_us()) / 60'000'000);
-    return {started_us, until_us};
-}
-
-std::int64_t AuctionHouse::disputed_us() const {
-    const std::int64_t unix_us = clock_.disputed_unix_us();
-    return unix_us == 0 ? 0 : unix_us - live_.book().public_clock().offset_us();
-}
-
-// By the later clock there was an outage, so the auctions whose end it has passed are held. The
-// earlier clock may be right, so they do not end while nothing decides.
-void AuctionHouse::announce_dispute() {
-    if (disputed_us() == 0) return;
-    if (disputed_us() - clock_.started_us() < limits::short_outage_us) {
-        return clock_.set_disputed_unix_us(0);
-    }
-    service_logger("auction_service")
-        ->warn(
-            "the clocks disagree and nothing decides, so auctions that end within {} s wait for "
-            "the "
-            "operator; set the wrong clock, start another member, or run `gavel extend`",
-            std::max<std::int64_t>(disputed_us() - clock_.now_us(), 0) / 1'000'000);
-}
-
-void AuctionHouse::settle_dispute(const char* how) {
-    if (disputed_us() == 0) return;
-    clock_.set_disputed_unix_us(0);
-    if (expiry_) expiry_->hold(clock_.now_us());
-    service_logger("auction_service")->info("{}, so auctions with time left take bids again", how);
-}
-
-bool AuctionHouse::is_disputed_bid(const Command& command) const {
-    if (disputed_us() == 0 || !expiry_) return false;
-    AuctionId id = 0;
-    if (const auto* const bid = std::get_if<PlaceBid>(&command.action)) id = bid->auction_id;
-    if (const auto* const bids = std::get_if<PlaceBids>(&command.action)) id = bids->auction_id;
-    if (const auto* const buy = std::get_if<BuyNow>(&command.action)) id = buy->auction_id;
-    const Auction* const lot = live_.book().find(id);
-    return lot != nullptr && !is_over(lot->status) && lot->time_is_over(disputed_us());
-}
-
-// Records a lasting difference between the times in answers and the wall clocks.
-void AuctionHouse::correct_clock() {
+void AuctionHouse::tick() {
     if (!expiry_) return;
-    clock_timer_ = scheduler().call_after_ms(clock_check_ms, [this] { correct_clock(); });
-    if (clock_.is_confirmed()) settle_dispute("the clocks decide");
-    if (disputed_us() != 0) expiry_->hold(disputed_us());
-    const auto offset_us = clock_.offset_to_record();
-    if (!offset_us) return;
-    const std::int64_t change_us = *offset_us - live_.book().public_clock().offset_us();
-    service_logger("auction_service")
-        ->warn(
-            "the clock was corrected by {} s; auctions keep the end that was announced, and new "
-            "ones their remaining time",
-            change_us / 1'000'000);
-    // Nobody could bid in the time that the clock has skipped. A cluster also starts from the
-    // earlier of two clocks, which can hide an outage until now.
-    const bool was_outage = change_us >= limits::short_outage_us;
-    const auto hold_ended = [this, was_outage](SubmitError, const Outcome* outcome) {
-        if (outcome == nullptr || !was_outage || !expiry_) return;
-        const std::int64_t now_us = live_.book().time_us();
-        service_logger("auction_service")
-            ->warn(
-                "auctions whose end has passed by this correction end in {} minutes, unless `gavel "
-                "extend` gives them more time before",
-                limits::hold_after_outage_us / 60'000'000);
-        expiry_->hold(now_us);
-    };
-    submit({.idempotency = std::nullopt, .action = SetClockOffset{*offset_us, clock_.started_us()}},
-           hold_ended);  // after a refusal the next check tries again
+    clock_timer_ = scheduler().call_after_ms(tick_ms, [this] { tick(); });
+    note_service();
+    clock_watch_->check();
+    watch_time();
+}
+
+// ---- Outages -----------------------------------------------------------------------------------
+
+// Only a book with all earlier entries shows which lots an outage concerns.
+bool AuctionHouse::note_service(OutageWatch::Gateway gateway) {
+    if (!is_caught_up_owner()) return !outages_->may_be_outage();
+    return log_->append_error() != AppendError::full && outages_->note_service(gateway);
+}
+
+// The next report comes just after the next end, which therefore waits only a moment for it.
+std::int64_t AuctionHouse::note_gateway_ms() {
+    if (outages_->is_giving_back()) return least_gateway_pause_ms;
+    if (owns_log_ && note_service(OutageWatch::Gateway::present)) watch_time();
+    const std::int64_t now_us = clock_.now_us();
+    const auto next_us = live_.book().next_due_us(
+        [now_us](AuctionId, std::int64_t due_us) { return due_us <= now_us; });
+    if (!next_us) return tick_ms;
+    return std::clamp((*next_us - now_us) / 1'000 + 1, least_gateway_pause_ms, tick_ms);
+}
+
+// A failure, as on a full disk, only makes the next outage look longer.
+void AuctionHouse::keep_served(const ServedTimes& times) {
+    if (!store_) return;
+    static_cast<void>(events_thread_->submit([this, times] {
+        try {
+            store_->keep_served(times);
+        } catch (const StorageError& error) {
+            service_logger("auction_service")->log(LogLevel::debug, "{}", error.what());
+        }
+    }));
+}
+
+// No lot ends while an outage may be under way.
+bool AuctionHouse::is_held(AuctionId id, std::int64_t due_us) const {
+    const Auction* const lot = live_.book().find(id);
+    if (lot != nullptr && clock_watch_->disputes_end_of(*lot)) return true;
+    const std::int64_t now_us = clock_.now_us();
+    if (due_us > now_us) return false;
+    if (outages_->is_giving_back()) return true;
+    if (lot == nullptr) return outages_->lacks_gateway_since(due_us);  // a sale
+    if (!lot->time_is_over(now_us)) return false;
+    return clock_watch_->may_have_skipped() ||
+           (needs_gateway(*lot) &&
+            outages_->lacks_gateway_since(lot->in_log_time(lot->closing_time_us)));
+}
+
+SubmitError AuctionHouse::hold_on(const Command& command) const {
+    const bool may_have_skipped = clock_watch_->may_have_skipped();
+    const bool is_quiet =
+        clock_.disputed_unix_us() == 0 && !may_have_skipped && !outages_->is_gateway_outage();
+    const Action& action = command.action;
+    if (is_quiet || !expiry_) return SubmitError::none;
+    const Auction* const lot = live_.book().find(auction_of(action));
+    const bool bids = action.is<PlaceBid>() || action.is<PlaceBids>() || action.is<BuyNow>();
+    if (!bids || lot == nullptr || is_over(lot->status)) return SubmitError::none;
+    if (clock_watch_->disputes_end_of(*lot)) return SubmitError::clocks_disagree;
+    if (waits_for_operator(live_.book()) || !lot->time_is_over(clock_.now_us())) {
+        return SubmitError::none;
+    }
+    const bool may_move =
+        may_have_skipped || (needs_gateway(*lot) && outages_->is_gateway_outage());
+    return may_move ? SubmitError::end_undecided : SubmitError::none;
 }
 
 void AuctionHouse::restore(std::uint64_t index, const std::string& state) {

@@ -18,6 +18,7 @@
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/command.h"
 #include "services/auction/house/archived_ledgers.h"
+#include "services/auction/house/clock_watch.h"
 #include "services/auction/house/event_feed.h"
 #include "services/auction/house/event_repair.h"
 #include "services/auction/house/event_store.h"
@@ -25,6 +26,7 @@
 #include "services/auction/house/feed_backfill.h"
 #include "services/auction/house/live_book.h"
 #include "services/auction/house/lock_queue.h"
+#include "services/auction/house/outage_watch.h"
 #include "services/auction/house/repository_state.h"
 
 namespace gavel::auction {
@@ -35,7 +37,8 @@ namespace gavel::auction {
 //
 // The owner of the log appends a command. The log makes it durable; then every node applies it, and
 // the owner passes the outcome to the caller. The owner also appends the commands that open and end
-// auctions at their times, and that abort transactions at their deadlines.
+// auctions at their times, that abort transactions at their deadlines, and that give time back
+// after an outage.
 //
 // Guarantees:
 // - Commands take effect one at a time, in the order of the log, and equally on every node. Their
@@ -69,9 +72,9 @@ class AuctionHouse : public StateMachine {
         // While it returns true, an owner takes no command and ends no auction, because other
         // nodes may still correct clock(). Call owner_changed() when that is over.
         std::function<bool()> waits_for_time = [] { return false; };
-        // Unix time at which an earlier process started after an outage; 0: unknown. The auctions
-        // that it held keep the rest of their waiting time.
-        std::int64_t earlier_outage_end_us = 0;
+        // See OutageWatch.
+        bool has_own_gateway = false;
+        std::int64_t earlier_served_us = 0;
     };
 
     // Begins with the newest snapshot of the log, if there is one. The entries after it arrive
@@ -111,6 +114,13 @@ class AuctionHouse : public StateMachine {
     const RecentWrites& recent_writes() const { return log_->recent_writes(); }
     // Log time. Nodes of a cluster report their wall clocks to it.
     LogClock& clock() { return clock_; }
+    OutageWatch& outages() { return *outages_; }
+    // A gateway can reach this process. Returns the time after which it should report again.
+    // REQUIRES: is_caught_up_owner()
+    std::int64_t note_gateway_ms();
+    // The refusal of a bid or purchase while it is undecided whether its lot has ended; else
+    // `none`.
+    SubmitError hold_on(const Command& command) const;
 
     // This process owns the log and has applied an entry of its own epoch, so the book has every
     // command that any owner has acknowledged (Raft thesis, section 6.4, step 1).
@@ -184,14 +194,11 @@ class AuctionHouse : public StateMachine {
     void log_new_heads();
     void confirm_current();
     std::int64_t results_held_until_us() const;
-    void note_time_before_start();
-    ExpiryWatch::Hold hold_after_outage() const;
-    void correct_clock();
-    // LogClock::disputed_unix_us() in log time; 0: there is no dispute.
-    std::int64_t disputed_us() const;
-    void announce_dispute();
-    void settle_dispute(const char* how);
-    bool is_disputed_bid(const Command& command) const;
+    void keep_served(const ServedTimes& times);
+    // See OutageWatch::note_service(). False if no command may be appended now.
+    bool note_service(OutageWatch::Gateway gateway = OutageWatch::Gateway::unknown);
+    void tick();
+    bool is_held(AuctionId id, std::int64_t due_us) const;
 
     void take_state(const std::string& state);
     void fetch_missing_events(std::uint64_t target);
@@ -232,7 +239,8 @@ class AuctionHouse : public StateMachine {
     LogClock clock_;
     TimerId clock_timer_;
     WantedListing wanted_listing_;
-    std::int64_t last_before_start_us_ = 0;  // log time of the last command before this start
+    std::optional<OutageWatch> outages_;     // set by the constructor
+    std::optional<ClockWatch> clock_watch_;  // likewise
     std::unique_ptr<ExpiryWatch> expiry_;  // set while this process owns the log and has caught up
 
     // Callers, in the order of their commands: appended, and applied in the present batch.

@@ -56,6 +56,12 @@ std::uint64_t read_reached_index(Database& database) {
                        database.path() + ": the record of its last entry is damaged");
 }
 
+std::int64_t read_time_us(Database& database, const std::string& key) {
+    const std::string text =
+        database.query_text("SELECT value FROM meta WHERE key = '" + key + "'");
+    return std::max<std::int64_t>(parse_number<std::int64_t>(text).value_or(0), 0);
+}
+
 // SQLite accepts any word as a type, and an altered INTEGER PRIMARY KEY is NULL in every row.
 void check_keys(Database& database) {
     const std::string keys = database.query_text(
@@ -156,6 +162,8 @@ EventStore::EventStore(const std::string& path, const std::string& log_id)
     : path_(path), log_id_(log_id) {
     try {
         open();
+        served_at_start_ = {read_time_us(*database_, "served_us"),
+                            read_time_us(*database_, "gateway_served_us")};
     } catch (const StorageError& error) {
         if (!is_damage(error)) throw;
         close();
@@ -284,6 +292,15 @@ void EventStore::sync() {
     // A checkpoint syncs the write-ahead log first. A long read, such as check(), can prevent both.
     if (database_->query_text("PRAGMA wal_checkpoint(FULL)") != "1") return;
     throw StorageError(StorageError::Kind::other, path_ + ": a reader delays the sync");
+}
+
+void EventStore::keep_served(const ServedTimes& times) {
+    open_if_closed();
+    Statement(*database_,
+              "REPLACE INTO meta(key, value) VALUES('served_us', ?), ('gateway_served_us', ?)")
+        .bind(1, times.direct_us)
+        .bind(2, times.gateway_us)
+        .run();
 }
 
 EventStore::Stretch EventStore::read(std::uint64_t after, std::uint64_t through,

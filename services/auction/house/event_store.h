@@ -14,6 +14,7 @@
 #include "common/storage/sqlite.h"
 #include "services/auction/house/archive.h"
 #include "services/auction/house/event_batch.h"
+#include "services/auction/house/served_times.h"
 
 namespace gavel::auction {
 
@@ -56,6 +57,10 @@ class EventStore {
     // Appended events are on disk on return.
     void sync();
 
+    // The store also keeps these times of the OutageWatch, which may be lost as events may.
+    const ServedTimes& served_at_start() const { return served_at_start_; }
+    void keep_served(const ServedTimes& times);
+
     // The events after entry `after` and up to `through`, in order. Stops at the entry that reaches
     // `max_events`.
     struct Stretch {
@@ -97,6 +102,7 @@ class EventStore {
     std::optional<Archive> archive_;
     std::optional<EventBatch> last_block_;  // nothing after a failed write: the file has it
     std::uint64_t reached_index_ = 0;
+    ServedTimes served_at_start_;
     std::function<void(const std::string& damage)> on_damage_;
     std::mutex reader_mutex_;
     std::unique_ptr<Database> reader_;  // for read_archive()

@@ -23,28 +23,16 @@ class ExpiryWatch {
   public:
     using Submit = std::function<void(Command, Done)>;
 
-    // After an outage, auctions whose end has passed in the meantime wait for the operator, who can
-    // extend them. They end when the time is over. Log times; 0: nothing is held.
-    struct Hold {
-        std::int64_t ended_until_us = 0;
-        std::int64_t until_us = 0;
-    };
-
-    // Borrows all of them. `submit` appends a command.
-    ExpiryWatch(Scheduler& scheduler, const AuctionBook& book, const LogClock& clock, Hold hold,
-                Submit submit)
+    // Borrows all of them. `submit` appends a command. Call schedule_next() when a hold may have
+    // ended.
+    ExpiryWatch(Scheduler& scheduler, const AuctionBook& book, const LogClock& clock,
+                AuctionBook::IsHeld is_held, Submit submit)
         : scheduler_(scheduler),
           book_(book),
           clock_(clock),
-          hold_(hold),
+          is_held_(std::move(is_held)),
           submit_(std::move(submit)) {}
     ~ExpiryWatch() { scheduler_.cancel(timer_); }
-
-    // Holds the auctions that end until this log time, for the whole waiting time from now on.
-    void hold(std::int64_t ended_until_us) {
-        hold_ = {ended_until_us, clock_.now_us() + limits::hold_after_outage_us};
-        schedule_next();
-    }
 
     // Until this time of the scheduler, no auction or sale opens or ends. 0 ends the pause.
     void pause_until(std::int64_t scheduler_us) { paused_until_us_ = scheduler_us; }
@@ -61,11 +49,6 @@ class ExpiryWatch {
   private:
     static constexpr std::int64_t retry_after_refusal_ms = 100;
 
-    // The latest end of the auctions that are held now; 0: none.
-    std::int64_t held_us() const {
-        return clock_.now_us() < hold_.until_us ? hold_.ended_until_us : 0;
-    }
-
     // In the scheduler's time.
     std::optional<std::int64_t> next_expiry_us() const {
         std::optional<std::int64_t> next_us;
@@ -74,9 +57,7 @@ class ExpiryWatch {
             const std::int64_t due_us = std::max(clock_.to_scheduler_us(*log_us), earliest_us);
             next_us = std::min(next_us.value_or(due_us), due_us);
         };
-        const std::int64_t held = held_us();
-        if (held != 0) include(hold_.until_us, 0);
-        include(book_.next_due_us(held), paused_until_us_);
+        include(book_.next_due_us(is_held_), paused_until_us_);
         include(book_.transactions().next_deadline_us(), 0);
         return next_us;
     }
@@ -86,7 +67,7 @@ class ExpiryWatch {
         std::vector<Action> actions;
         if (scheduler_.now_us() >= paused_until_us_) {
             for (const AuctionId id :
-                 book_.due_auctions(now_us, limits::max_ended_at_once, held_us())) {
+                 book_.due_auctions(now_us, limits::max_ended_at_once, is_held_)) {
                 actions.emplace_back(ExpireAuction{id});
             }
         }
@@ -109,7 +90,7 @@ class ExpiryWatch {
     Scheduler& scheduler_;
     const AuctionBook& book_;
     const LogClock& clock_;
-    Hold hold_;
+    const AuctionBook::IsHeld is_held_;
     Submit submit_;
     std::size_t expiring_ = 0;        // commands that were submitted and not yet answered
     std::int64_t not_before_us_ = 0;  // after a refusal

@@ -163,7 +163,8 @@ void add_public_values(Event& event, const Auction& auction, const PublicClock& 
     }
     // Other times of the rules have moved with the end.
     const bool has_moved = event.type == Type::extended &&
-                           (auction.ahead_us != 0 || auction.place || !auction.corrections.empty());
+                           (auction.ahead_us != 0 || auction.place ||
+                            !auction.corrections.empty() || auction.rules_or_plain().dutch);
     if (has_rules && has_moved) event.rules = public_rules(auction, clock);
     if (!has_rules && event.type != Type::extended) return;
     event.closing_time_us = clock.at(

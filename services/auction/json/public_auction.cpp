@@ -190,8 +190,14 @@ std::string public_rules(const Auction& auction, const PublicClock& clock) {
     if (rules.soft_close)
         append_soft_close(members.begin("soft_close"), *rules.soft_close,
                           time_of(rules.soft_close->hard_end_us));
-    // The price of a Dutch auction depends on the opening time.
-    if (rules.opens_at_us != 0 || rules.dutch) {
+    if (rules.dutch) {
+        // Clients compute the price from the opening and their present time. So the opening follows
+        // each correction of the clock until the end, unlike other past times.
+        const std::int64_t last_us = auction.journal.last_us;
+        const std::int64_t offset_us =
+            is_over(auction.status) ? clock.at(last_us) - last_us : clock.offset_us();
+        members.time("opens_at", auction.in_log_time(auction.rule_state->opened_us) + offset_us);
+    } else if (rules.opens_at_us != 0) {
         members.time("opens_at", time_of(auction.rule_state->opened_us));
     }
     if (rules.dutch) append_dutch(members.begin("dutch"), *rules.dutch);

@@ -172,6 +172,12 @@ class Replay {
                 contradict(act, "the length of the extension is out of range");
             }
             apply(act, ExtendAuctions{seconds});
+        } else if (kind == "move") {
+            const auto by_us = act.object.at("by_us").get<std::int64_t>();
+            if (by_us < -max_clock_offset_us || by_us > max_clock_offset_us) {
+                contradict(act, "the length of the move is out of range");
+            }
+            apply(act, MoveLot{id_, by_us});
         } else if (kind == "edit") {
             EditAuction edit = read_edit(with_reserve(act));
             edit.auction_id = id_;

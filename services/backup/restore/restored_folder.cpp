@@ -7,7 +7,6 @@
 
 #include "common/programs/programs.h"
 #include "services/backup/backup_folder.h"
-#include "services/settings/house/outage_watch.h"
 #include "services/settings/house/saved_setup.h"
 
 namespace gavel {
@@ -22,9 +21,6 @@ void prepare_restored_folder(const std::string& data_dir, const Backup& backup) 
             }
         }
     });
-    if (const auto time_s = backup.unix_seconds(); time_s != 0) {
-        OutageWatch::begin_outage(data_dir, time_s);
-    }
     give_files_to_owner(data_dir);
 }
 

@@ -206,10 +206,6 @@ void HouseSettings::move_own_values() {
         const auto move_into = [this, saved](OpenedSetup& house) {
             house.replace(only_part(house_, setup_part::access));
             if (saved.is_chosen) house.choose(own_);
-            if (saved.outage_until_s > house.setup.outage_until_s) {
-                house.setup.outage_from_s = saved.outage_from_s;
-                house.setup.outage_until_s = saved.outage_until_s;
-            }
             return house.adopt(own_);
         };
         OpenedSetup moved = opened_;
@@ -217,10 +213,8 @@ void HouseSettings::move_own_values() {
         if (moved != opened_ || seals) return tasks_.add(store_move(move_into));
         if (needing_restart(house_) != start_copy_) return;
         change_own_values(kept);
-        SavedSetup::update(parts_.settings.data_dir, [](SavedSetup& file) {
-            file.is_chosen = false;
-            file.outage_from_s = file.outage_until_s = 0;
-        });
+        SavedSetup::update(parts_.settings.data_dir,
+                           [](SavedSetup& file) { file.is_chosen = false; });
         has_moved_ = true;
     } catch (const std::runtime_error& error) {
         warn_once(error.what());

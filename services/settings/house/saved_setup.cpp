@@ -37,8 +37,6 @@ SavedSetup SavedSetup::read(const std::string& data_dir) {
         saved.url = file.value("url", "");
         saved.former_url = file.value("former_url", "");
         saved.to_enter = file.value("to_enter", saved.to_enter);
-        saved.outage_from_s = file.value("outage_from", std::int64_t{0});
-        saved.outage_until_s = file.value("outage_until", std::int64_t{0});
         saved.passed_over_s = file.value("passed_over_at", std::int64_t{0});
     } catch (const nlohmann::json::exception&) {  // not passed on, since it may quote a secret
         throw ConfigError(path +
@@ -60,9 +58,7 @@ void SavedSetup::update(const std::string& data_dir,
                         {"failure", saved.failure},
                         {"url", saved.url},
                         {"former_url", saved.former_url},
-                        {"to_enter", saved.to_enter},
-                        {"outage_from", saved.outage_from_s},
-                        {"outage_until", saved.outage_until_s}};
+                        {"to_enter", saved.to_enter}};
     if (saved.passed_over_s != 0) file["passed_over_at"] = saved.passed_over_s;
     if (saved.is_chosen) file["is_chosen"] = true;
     if (saved.trial) file.update({{"trial", *saved.trial}, {"trial_starts", saved.trial_starts}});

@@ -27,8 +27,6 @@ struct SavedSetup {
     std::string url;                 // the dashboard's, at the last start
     std::string former_url;          // printed codes may have it; "": the notice was dismissed
     std::set<std::string> to_enter;  // the settings that a restored house had
-    std::int64_t outage_from_s = 0;  // Unix time; only release 0.5 sets these two
-    std::int64_t outage_until_s = 0;
     // Unix time of the newest snapshot that `gavel restore --off-site` has seen; 0: none.
     std::int64_t passed_over_s = 0;
 

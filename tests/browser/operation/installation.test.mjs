@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { mkdtemp, readFile, rm, utimes } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -150,11 +150,7 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   await organiser.press(page, 'Add a lot');
   await fill(page, { Title: 'Lamp', 'Starting bid': '50' });
   await organiser.press(page, 'Sell this lot');
-  const [lot] = await eventually(async () => {
-    const lots = await gavel.auctions();
-    assert.equal(lots.length, 1);
-    return lots;
-  });
+  await eventually(async () => assert.equal((await gavel.auctions()).length, 1));
   await organiser.press(page, 'Overview');
   await organiser.press(page, 'Open the sale');
   await organiser.press(desk.dialog, 'Open the sale');
@@ -195,23 +191,16 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   assert.deepEqual([...desk.problems, ...guest.problems]
     .filter((problem) => !problem.includes('Cross-Origin-Opener-Policy')), []);
 
-  // The laptop is off for ten minutes, and starts in the hall.
+  // The laptop is switched off, and starts in the hall.
   await guest.dispose();
   await page.goto('about:blank');
   await gavel.end('SIGKILL');
-  const offSince = new Date(Date.now() - 570_000);
-  await utimes(join(gavel.dataDirectory, 'alive'), offSince, offSince);
   wifi.moveTo(HALL);
   await gavel.start();
   await eventually(
     () => page.goto(`http://localhost:${port}/#/operators`)); // the network has changed
-  await expectText(noticesOf(page), /was not running.*no longer has the address/s, RESTART_MS);
+  await expectText(noticesOf(page), /no longer has the address/, RESTART_MS);
   await check(page, 'notices');
-  await fill(page, { 'Minutes to add': '10' });
-  const before = await gavel.auction(lot.id);
-  await organiser.press(page, 'Give all open lots more time');
-  await expectText(noticesOf(page), /1 lot ends 10 minutes later/);
-  assert.equal(Math.round((await gavel.auction(lot.id)).closing_time - before.closing_time), 600);
   await organiser.press(page, 'Choose the new address');
   await organiser.press(page, 'Use this address');
   await expectText(noticesOf(page), new RegExp(`changed from http://${HOME}.5`), RESTART_MS);

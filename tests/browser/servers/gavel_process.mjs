@@ -15,6 +15,7 @@ import { Faults } from './faults.mjs';
 import { LateProxy } from './late_proxy.mjs';
 import { MovableClock, removeSharedMemory } from './movable_clock.mjs';
 
+const LONGEST_LEAP_SECONDS = 6;
 const REPOSITORY = fileURLToPath(new URL('../../../', import.meta.url));
 export const EXECUTABLE = process.env.GAVEL_BIN ?? join(REPOSITORY, 'build/release/gavel');
 export const PORT_VARIABLES = [
@@ -154,13 +155,19 @@ export class GavelProcess extends Processes {
   }
 
   // Also while the server is stopped. An open page learns the new time from its next request.
+  // A running server would take a leap of ten seconds for an outage, so it gets shorter ones.
   async advanceClock(seconds) {
-    this.#clock.advance(seconds);
-    if (!this.isRunning('gavel')) return;
-    // The server closes the connections that now seem idle for too long. These requests wake it
-    // and are repeated, so that the test's next request does not use such a connection.
-    await this.untilReady(this.gatewayUrl);
-    await this.untilReady(this.dashboardUrl);
+    if (!this.isRunning('gavel')) {
+      this.#clock.advance(seconds);
+      return;
+    }
+    const target = this.now() + seconds;
+    for (let left = seconds; left > 0; left = target - this.now()) {
+      this.#clock.advance(Math.min(left, LONGEST_LEAP_SECONDS));
+      // The first request wakes the server, which has run its timers when it answers the second.
+      await this.untilReady(this.gatewayUrl);
+      await this.untilReady(this.dashboardUrl);
+    }
   }
 
   get dashboardUrl() { return this.proxy?.url ?? `${localUrl(this.#environment.FRONTEND_PORT)}/`; }

@@ -92,11 +92,13 @@ def installed(executable: str, setup: Mapping[str, Any]) -> Iterator[Installatio
 
 @contextlib.contextmanager
 def open_folder(executable: str, archive: Path, setup: Mapping[str, Any],
-                unix_s: float) -> Iterator[Installation]:
+                unix_s: float, has_outages: bool = False) -> Iterator[Installation]:
     """Processes that have not started, with a copy of the data and a clock at this time. A backup,
-    an export or a dump lacks nothing, so its house does not wait."""
+    an export or a dump lacks nothing, so its house does not wait. Without `has_outages`, the
+    release has served until each start, so that no lot gets time back."""
     with installed(executable, setup) as gavel:
         gavel.set_clock(unix_s)
+        gavel.has_outages = has_outages
         subprocess.run(["tar", "--extract", "--no-same-owner", "--directory", gavel.folder],
                        input=lzma.decompress(archive.read_bytes()), check=True)
         if (gavel.folder / DUMP).exists():

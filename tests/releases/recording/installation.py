@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import socket
 import subprocess
@@ -81,6 +82,7 @@ class Installation:
         self.processes: dict[str, GavelProcess] = {}
         self.clock: dict[str, str] = {}
         self.started_with: dict[str, str] = {}  # all settings of the last start()
+        self.has_outages = True  # False: the time before a start does not count as one
         self._ahead_s = 0.0
         self._pids: list[int] = []
         help_text = self.run("--help", settings={})
@@ -168,11 +170,19 @@ class Installation:
         self.started_with = self.environment | settings
         for process in self.processes.values():
             usual = process.environment
+            if not self.has_outages:
+                self._mark_as_serving(self.folder / usual["DATA_DIR"])
             process.environment = {**usual, **self.clock, **settings}
             process.start()
             process.environment = usual
             self._pids.append(process.pid)
         self.wait_until_ready()
+
+    def _mark_as_serving(self, data_dir: Path) -> None:
+        """A release has set the time of this file while it served, and archives keep no times."""
+        if data_dir.exists():
+            (data_dir / "alive").touch()
+            os.utime(data_dir / "alive", (self.now() + 60, self.now() + 60))
 
     def wait_until_ready(self) -> None:
         wait_for(self._is_ready, 60, "all services are ready")

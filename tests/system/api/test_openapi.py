@@ -52,8 +52,9 @@ UNANSWERED |= {"CardStatus.superseded", "CardStatus.newer_copy", "Restore.supers
                *(f"Restore.newer_copy.{name}" for name in ("time", "entries", "snapshot"))}
 # The notifier is never down here.
 UNANSWERED |= {"OpenWork.incomplete"}
-# test_setup.py has an outage, and test_publish.py an address in a Wi-Fi.
-UNANSWERED |= {"Setup.outage.from", "Setup.outage.until", "SetupAddress.choices.url",
+# test_outages.py has an outage, and test_publish.py an address in a Wi-Fi.
+UNANSWERED |= {"Setup.outage.from", "Setup.outage.until", "Setup.outage.extended",
+               "Setup.outage.overdue", "SetupAddress.choices.url",
                "SetupAddress.choices.interface"}
 # The fake of Stripe has no faults and no disputes here; tests/clients/cards.test.mjs has them.
 UNANSWERED |= {

@@ -12,7 +12,6 @@ import sqlite3
 import subprocess
 import tarfile
 from concurrent.futures import ThreadPoolExecutor
-from datetime import datetime
 from pathlib import Path
 
 from harness.accounts import Person, people
@@ -26,7 +25,7 @@ from harness.program import extended, main
 from harness.setup import change_settings, download_backup, read_setup, setup_session
 from harness.small_disk import fill, small_disk, unmount, why_no_mounts
 from harness.system_test import SystemTest
-from harness.waiting import wait_for, wait_until
+from harness.waiting import wait_for
 
 NO_MOUNTS = why_no_mounts()
 
@@ -252,16 +251,6 @@ class Archive(BackupTest):
             verified = subprocess.run([gavel.one.executable, "backup", "--verify", "-"], stdin=file,
                                       env=gavel.one.environment, capture_output=True, check=True)
         self.assertIn(b"is complete", verified.stdout)
-
-    def test_the_outage_of_a_restored_house_begins_with_its_backup(self):
-        saved, restored = self.folder / "saved", self.folder / "restored"
-        run_backup(self.platform(), saved)
-        made_s = datetime.fromisoformat(list_of(saved)["time"]).timestamp()
-        wait_until(made_s + 2)
-        ended = run_gavel("restore", "--no-wait", str(saved),
-                          environment={"DATA_DIR": str(restored)})
-        self.assertEqual(ended.status, 0, ended)
-        self.assertEqual((restored / "alive").stat().st_mtime, made_s)
 
     def test_a_hostile_or_broken_archive_writes_nothing(self):
         gavel = self.platform()

@@ -179,7 +179,7 @@ class Evening:
             self.addCleanup(CLOCK["remove_shared_memory"], process.pid)
         outage = wait_for(lambda: self.ask("GET", "/setup")["outage"], 30, "the outage is shown")
         self.assertAlmostEqual(outage["until"] - outage["from"], OUTAGE_S, delta=120)
-        self.assertEqual(self.ask("POST", "/auctions/extend", {"seconds": OUTAGE_S})["extended"], 1)
+        self.assertEqual((outage["extended"], outage["overdue"]), (1, [self.lot]))
         self.ask("POST", "/setup/dismiss", {"notice": "outage"}, 204)
         self.wait_until_settled()
         for machine in self.machines:

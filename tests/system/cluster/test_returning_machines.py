@@ -219,12 +219,11 @@ class Clocks(MachinesTest):
         self.act(machines[0], lot, "bid", self.ann, amount=60)
 
     @extended
-    def test_lots_wait_for_the_operator_when_the_later_clock_was_right(self):
+    def test_lots_get_their_time_back_when_the_later_clock_was_right(self):
         machines, lot = self.after_power_cut(3600, 0, 3600)
         self.assert_waits(machines[0], lot)
         machines[2].start()
-        wait_logged(machines[0], "whose end has passed by this correction")
-        self.extend(machines[0])
+        wait_logged(machines[0], "1 lots got more time")
         self.act(machines[0], lot, "bid", self.ann, amount=70)
 
 

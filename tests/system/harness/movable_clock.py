@@ -26,5 +26,5 @@ class MovableClock:
         self.ahead_s += seconds
         # The server reads the file at any moment, so it must never be half written.
         draft = self._file.with_suffix(".draft")
-        draft.write_text(f"+{self.ahead_s}\n")
+        draft.write_text(f"{self.ahead_s:+d}\n")
         draft.replace(self._file)

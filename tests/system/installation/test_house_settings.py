@@ -5,13 +5,11 @@ move to the log, and what happens without the secret."""
 from __future__ import annotations
 
 import json
-import os
 import threading
-import time
 
-from harness.gavel_process import CLUSTER, Platform
+from harness.gavel_process import Platform
 from harness.health import wait_verdict
-from harness.machines import ask_node, files_with, leader_of, wait_voters
+from harness.machines import ask_node, files_with
 from harness.program import main
 from harness.raft_cluster import DEFAULTS
 from harness.setup import change_settings, read_setup, setup_session
@@ -140,26 +138,6 @@ class SeveralProcesses(SystemTest):
         change_settings(first, owner, MAIL_URL=mail_url("first"))
         wait_verdict(second, "ok")
         self.assertEqual((sender_of(second), saved_in_file(second)), ("first", {}))
-
-    def test_the_absence_of_one_machine_is_no_outage_even_if_it_returns_to_lead(self):
-        first, second, _ = machines = self.machines(3)
-        wait_voters(machines)
-        owner = setup_session(first)
-        first.create(duration_seconds=3_600)
-        second.stop()
-        alive, long_ago = second.data_dir / "alive", time.time() - 600
-        alive.touch()
-        os.utime(alive, (long_ago, long_ago))
-        node = ask_node(second.start(), "GET", "/raft/status").json["node_id"]
-
-        def leads() -> bool:
-            first.call("POST", "/raft/transfer_leadership", {"target": node}, CLUSTER,
-                       "auction_service")
-            return leader_of(machines) is second
-
-        wait_for(leads, 30, "the second machine leads")
-        wait_for(lambda: alive.stat().st_mtime > long_ago + 1, 20, "it has decided")
-        self.assertIsNone(read_setup(second, owner)["outage"])
 
 
 if __name__ == "__main__":

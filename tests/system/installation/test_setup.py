@@ -13,7 +13,6 @@ import select
 import socket
 import subprocess
 import threading
-import time
 from pathlib import Path
 from urllib.parse import quote
 
@@ -28,7 +27,7 @@ from harness.openapi import Description
 from harness.program import extended, main
 from harness.setup import change_settings, read_setup, setup_link, setup_session, wait_for_restart
 from harness.system_test import SystemTest
-from harness.waiting import wait_for, wait_until
+from harness.waiting import wait_for
 
 ADMIN_TOKEN = "the token of the administrator"
 PASSWORD = "pa:ss@word/of-the mailbox"
@@ -412,49 +411,6 @@ class Consequences(SetupTest):
         text = text_of(mails.mail_to("ann@example.org"))
         self.assertIn("Pay at the office.", text)
         self.assertNotIn("/#/in/", text)
-
-    def test_an_outage_is_reported_only_if_it_was_long_and_lots_were_running(self):
-        gavel = self.platform()
-        owner = setup_session(gavel)
-        alive = gavel.data_dir / "alive"
-
-        def outage_after(seconds: int) -> dict | None:
-            wait_for(alive.exists, 10, "the first mark")
-            gavel.stop()
-            began = int(time.time()) - seconds
-            os.utime(alive, (began, began))
-            gavel.start()
-            wait_for(lambda: alive.stat().st_mtime > began, 20, "the next mark")
-            answer = gavel.call("GET", "/api/setup", None, owner.headers)
-            Description(gavel).check("GET", "/api/setup", answer)
-            return answer.json["outage"]
-
-        self.assertIsNone(outage_after(600))
-        gavel.create(duration_seconds=3_600)
-        self.assertIsNone(outage_after(1))
-        outage = outage_after(600)
-        self.assertAlmostEqual(outage["until"] - outage["from"], 600, delta=60)
-        self.assertEqual(change_settings(gavel, owner, ACCESS="accounts")["outage"], outage)
-        gavel.call("POST", "/api/setup/dismiss", {"notice": "outage"}, owner.headers)
-        self.assertIsNone(read_setup(gavel, owner)["outage"])
-
-    def test_lots_that_wait_after_an_outage_still_wait_after_a_saved_setting(self):
-        self.allow_fault("has passed during an outage", "the test stops the server")
-        gavel = self.platform()
-        owner = setup_session(gavel)
-        file = gavel.data_dir / "setup.json"
-        wait_for(file.exists, 10, "the first start has saved its address")
-        lot = gavel.create(duration_seconds=8)
-        gavel.stop()
-        wait_until(lot["closing_time"])
-        # What release 0.5 saves at the first start after a long outage.
-        now = int(time.time())
-        file.write_text(json.dumps({**json.loads(file.read_text()), "outage_from": now - 600,
-                                    "outage_until": now}))
-        gavel.start()
-        change_settings(gavel, owner, ACCESS="accounts")
-        answer = gavel.call("POST", "/api/auctions/extend", {"seconds": 600}, owner.headers)
-        self.assertEqual(answer.json["extended"], 1)
 
 
 if __name__ == "__main__":

@@ -6,7 +6,6 @@ from __future__ import annotations
 from harness.command import run_gavel
 from harness.figures import note_figure
 from harness.gavel_process import OPERATOR
-from harness.movable_clock import MovableClock
 from harness.program import main
 from harness.sse import StreamReader
 from harness.system_test import SystemTest
@@ -51,12 +50,13 @@ class Expiry(SystemTest):
         types = [e["event_type"] for e in gavel.history()]
         self.assertEqual(types, ["created"] * 3 + ["bid"] * 2 + ["ended"] * 2)
 
-    def test_an_end_during_a_downtime_is_announced_at_the_start(self):
+    def test_an_end_during_a_short_downtime_is_announced_at_the_start(self):
         gavel = self.platform()
         auction = gavel.create(duration_seconds=OPEN_S)
         self.assert_answer(gavel.bid(auction["id"], "alice", 60), 200)
         with StreamReader(gavel.ports["gateway"]) as stream:
             seen = stream.snapshot().id
+        wait_until(auction["closing_time"] - 1)  # ten seconds would be an outage
         gavel.kill()
         wait_until(auction["closing_time"] + 0.2)
         gavel.start()
@@ -98,21 +98,6 @@ class Expiry(SystemTest):
         ends = [auction["closing_time"] for auction in gavel.auctions()]
         self.assertAlmostEqual(ends[0], end + 60, 3)
         self.assertEqual(ends[1], endless["closing_time"])
-
-
-class SteppedClock(SystemTest):
-    def test_a_clock_that_steps_ahead_ends_no_lot_on_a_single_server(self):
-        clock = MovableClock(self.folder, is_steady_too=False)
-        gavel = self.platform(environment=clock.environment)
-        lot = gavel.create(duration_seconds=1_800)["id"]
-        self.assert_answer(gavel.bid(lot, "alice", 60), 200)
-        gavel.restart()  # else the lot would count as one that was created by a wrong clock
-        clock.advance(3_600)
-        wait_for(lambda: "whose end has passed by this correction" in gavel.one.log(), 60,
-                 "the lot is held")
-        extended = run_gavel("extend", "10m", environment=gavel.environment)
-        self.assertEqual(extended.status, 0, extended)
-        self.assert_answer(gavel.bid(lot, "bob", 70), 200)
 
 
 if __name__ == "__main__":

@@ -204,7 +204,8 @@ const DONE = {
   accept_lot: texts.receipts.actAccepted, decline_lot: texts.receipts.actDeclined,
   set_clock: texts.receipts.actClockSet, open: texts.history.eventOpened,
   pause: texts.history.eventPaused, resume: texts.receipts.actResumed,
-  move_end: texts.receipts.actExtended, discard: texts.receipts.actDiscarded,
+  move_end: texts.receipts.actExtended, move: texts.receipts.actExtended,
+  discard: texts.receipts.actDiscarded,
 };
 
 function wordsOf(line, currency) {

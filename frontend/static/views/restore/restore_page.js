@@ -132,10 +132,6 @@ export class RestorePage {
     });
     if (result === null) return;
     this.#hasContinued = state.superseded === true;
-    // The lots have just been given their time, so the notice of the outage must not offer more.
-    if (state.superseded && this.#setup.setup?.outage) {
-      this.#setup.dismiss('outage').catch(assertRequestError);
-    }
     this.draw();
     sales.refresh();
     this.#state.focus();

@@ -1,12 +1,10 @@
 // What the operator must know about this installation now, each with its remedy.
 
 import { write } from '../../connection/writes.js';
-import { formatTime, formatWhole } from '../../format/locale.js';
-import { OUTAGE_MAX_MINUTES } from '../../limits.js';
+import { formatTime } from '../../format/locale.js';
 import { button } from '../../parts/button.js';
-import { textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
-import { Field } from '../../parts/field.js';
+import { askAndSend } from '../../parts/form_dialog.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { hashOf } from '../../parts/router.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -87,41 +85,31 @@ export class SetupNotices {
   }
 
   /** @param {Api.SetupNotice['notice']} kind */
-  #dismissal(kind, words = texts.setup.dismiss) {
-    return button(words, () => this.#status.follow(() => this.#watch.dismiss(kind), () => ''));
+  #dismissal(kind) {
+    return button(texts.setup.dismiss,
+      () => this.#status.follow(() => this.#watch.dismiss(kind), () => ''));
   }
 
   /** @param {NonNullable<Api.Setup['outage']>} outage */
-  #outage({ from, until }) {
-    const value = String(Math.min(Math.ceil((until - from) / 60), OUTAGE_MAX_MINUTES));
-    const field = new Field(texts.setup.minutes,
-      textInput('minutes', { inputMode: 'numeric', value }));
-    const extend = () => {
-      const minutes = Number(field.value);
-      const isRight = Number.isInteger(minutes) && minutes >= 1 && minutes <= OUTAGE_MAX_MINUTES;
-      const problem = texts.operators.countWanted({ most: formatWhole(OUTAGE_MAX_MINUTES) });
-      if (!field.showProblem(isRight ? null : problem)) return;
-      this.#status.follow((onRetry) => this.#extend(until, minutes, onRetry), (count) => (
-        count === null ? texts.setup.extendedByOther : texts.setup.extended({ count, minutes })));
-    };
-    return notice(texts.setup.outage({ from: formatTime(from), until: formatTime(until) }),
-      field.root, actions(button(texts.setup.extend, extend, 'button button-primary'),
-        this.#dismissal('outage', texts.setup.keepEnds)));
+  #outage({ from, until, extended, overdue }) {
+    const words = texts.setup.outage(
+      { from: formatTime(from), until: formatTime(until), count: extended });
+    const remedies = overdue.length === 0 ? [] : [
+      button(texts.setup.closeOverdue({ count: overdue.length }), () => this.#close(overdue))];
+    return notice(words, actions(...remedies, this.#dismissal('outage')));
   }
 
-  /**
-   * @param {number} until the end of the outage
-   * @param {number} minutes
-   * @param {OnRetry} onRetry
-   * @returns {Promise<number | null>} the number of lots; null if another operator was faster
-   */
-  async #extend(until, minutes, onRetry) {
-    if ((await this.#watch.refresh()).outage === null) return null;
-    /** @type {{answer: { extended: number }}} */
-    const { answer } = await write('POST', 'api/auctions/extend', { seconds: minutes * 60 },
-      onRetry, `outage-${until}-${minutes}`);
-    await this.#watch.dismiss('outage');
-    return answer.extended;
+  /** @param {string[]} ids of the lots whose end had passed during the outage */
+  async #close(ids) {
+    const action = texts.setup.closeOverdue({ count: ids.length });
+    await askAndSend({
+      title: `${action}?`, action, danger: true, content: [texts.setup.closeOverdueWarning],
+      send: async (_, onRetry) => {
+        // Closing a lot that is over changes nothing, so the operator can repeat this.
+        for (const id of ids) await write('POST', `api/auctions/${id}/close`, {}, onRetry);
+        return this.#watch.refresh();
+      },
+    });
   }
 }
 

@@ -1,6 +1,9 @@
+#include <algorithm>
+#include <functional>
 #include <utility>
 #include <vector>
 
+#include "common/base/json.h"
 #include "common/http/invalid_field.h"
 #include "common/zones/time_zone.h"
 #include "services/auction/api/answers.h"
@@ -8,6 +11,8 @@
 #include "services/auction/api/object_response.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/decisions/restores.h"
+#include "services/auction/book/decisions/schedules.h"
+#include "services/auction/book/format/sale_fields.h"
 #include "services/auction/json/presentation_json.h"
 #include "services/auction/json/sale_fields.h"
 #include "services/contract/fields.h"
@@ -127,14 +132,17 @@ class SalesHandler : public JSONRequestHandler {
         EditSale edit = read_sale_edit(request.object());
         edit.sale_id = id;
         check_time_zone(edit.time_zone.value_or(""));
-        submitter_.submit(request, std::move(edit), render_sale(request, 200), respond);
+        const auto wanted = [edit](const Sale& sale) { return sale_after(edit, sale.details); };
+        submitter_.submit(request, std::move(edit),
+                          naming_early_lots(render_sale(request, 200), wanted), respond);
     }
 
     template <SaleStep Step>
     void steer_sale(const JSONRequest& request, const Responder& respond) {
         const SteerSale steer{sale_id_of(request), Step};
-        submitter_.submit(request, steer,
-                          render_sale(request, Step == SaleStep::discard ? 204 : 200), respond);
+        Render render = render_sale(request, Step == SaleStep::discard ? 204 : 200);
+        submitter_.submit(request, steer, naming_early_lots(std::move(render), opened_now),
+                          respond);
     }
 
     void end_timed_lots(const JSONRequest& request, const Responder& respond) {
@@ -179,6 +187,31 @@ class SalesHandler : public JSONRequestHandler {
             }
             return response;
         };
+    }
+
+    // Puts the numbers of the lots into the refusal `lots_end_too_early`. `wanted` returns the
+    // details that the request would have given the sale.
+    Render naming_early_lots(Render render, std::function<SaleDetails(const Sale&)> wanted) const {
+        return
+            [this, render = std::move(render), wanted = std::move(wanted)](const Outcome& outcome) {
+                constexpr std::size_t most_named = 20;
+                Response response = render(outcome);
+                const Sale* const sale = sales().find(outcome.sale_id);
+                if (outcome.code != OutcomeCode::lots_end_too_early || sale == nullptr)
+                    return response;
+                const auto lots = lots_ending_too_early(book(), *sale, wanted(*sale));
+                std::string text;
+                for (std::size_t i = 0; i < std::min(lots.size(), most_named); ++i) {
+                    text += (i == 0 ? ": lot " : ", ") + lots[i]->place->lot_number;
+                }
+                if (lots.size() > most_named) {
+                    text += " and " + std::to_string(lots.size() - most_named) + " more";
+                }
+                nlohmann::json body = parse_json(response.body);
+                body["error"] = std::string(refusal_text(outcome)) + text;
+                response.body = json_text(body);
+                return response;
+            };
     }
 
     Response sale_answer(SaleId id, int status, bool is_for_staff,

@@ -51,6 +51,12 @@ std::int64_t end_of(const CreateAuction& create, std::int64_t opened_us) {
     return create.duration_seconds > 0 ? opened_us + create.duration_seconds * 1'000'000 : 0;
 }
 
+bool ends_before_opening(const AuctionBook& book, const Sale* sale, std::int64_t end_us) {
+    return book.rules_version() >= Command::rules_of_0_8 && end_us != 0 && sale != nullptr &&
+           sale->state == SaleState::preview &&
+           end_us <= book.public_clock().to_log_us(sale->details.opens_at_us);
+}
+
 std::optional<OutcomeCode> refusal_of(const AuctionBook& book, const CreateAuction& create,
                                       const Command& command) {
     const std::int64_t opens_at_us = create.rules ? create.rules->opens_at_us : 0;
@@ -70,12 +76,12 @@ std::optional<OutcomeCode> refusal_of(const AuctionBook& book, const CreateAucti
 
 std::optional<OutcomeCode> refusal_of(const AuctionBook& book, const Auction& auction,
                                       const EditAuction& edit, std::int64_t end_us) {
-    if (const auto refusal = refusal_in_sale(book.sales().find(auction.sale_id()), auction, edit)) {
-        return refusal;
-    }
+    const Sale* const sale = book.sales().find(auction.sale_id());
+    if (const auto refusal = refusal_in_sale(sale, auction, edit)) return refusal;
     const std::int64_t opened_us = auction.rule_state ? auction.rule_state->opened_us : 0;
     const std::int64_t earliest_us = std::max(book.time_us() + auction.ahead_us, opened_us);
-    if (edit.closes_at_us && end_us != 0 && end_us <= earliest_us) {
+    if (edit.closes_at_us && end_us != 0 &&
+        (end_us <= earliest_us || ends_before_opening(book, sale, auction.in_log_time(end_us)))) {
         return OutcomeCode::ends_too_early;
     }
     const LotDetails details = details_after(edit, auction.details_or_empty());

@@ -12,6 +12,9 @@ namespace gavel::auction {
 // The end of an auction that opens at that time; 0: none.
 std::int64_t end_of(const CreateAuction& create, std::int64_t opened_us);
 
+// A lot of this sale, which may be null, would end at that log time before the sale opens.
+bool ends_before_opening(const AuctionBook& book, const Sale* sale, std::int64_t end_us);
+
 // REQUIRES: the times of the create are log time
 std::optional<OutcomeCode> refusal_of(const AuctionBook& book, const CreateAuction& create,
                                       const Command& command);

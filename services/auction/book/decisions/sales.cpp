@@ -7,6 +7,7 @@
 #include "services/auction/book/billing/orders/standing_orders.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/refusals.h"
+#include "services/auction/book/decisions/schedules.h"
 #include "services/auction/book/format/sale_fields.h"
 #include "services/auction/book/live_engine.h"
 #include "services/auction/book/prefetch.h"
@@ -65,7 +66,11 @@ std::optional<OutcomeCode> refusal_of(const AuctionBook& book, const Sale& sale,
                                  : step == SaleStep::pause ? SaleState::open
                                                            : SaleState::paused;
         if (sale.state != needed) return OutcomeCode::sale_state;
-        return step == SaleStep::open ? refusal_of(book, sale.details, true) : std::nullopt;
+        if (step != SaleStep::open) return std::nullopt;
+        if (const auto refusal = refusal_of(book, sale.details, true)) return refusal;
+        const bool loses_lots = book.rules_version() >= Command::rules_of_0_8 &&
+                                !lots_ending_too_early(book, sale, opened_now(sale)).empty();
+        return loses_lots ? std::optional(OutcomeCode::lots_end_too_early) : std::nullopt;
     }
     if (step == SaleStep::discard && !sale.details.is_rehearsal &&
         (has_bids(book, sale) || sale.ledger.has_entries())) {
@@ -135,15 +140,32 @@ Outcome AuctionBook::decide(const EditSale& edit, const Command& command) {
                                              !sale->items.empty() || sale->ledger.has_entries())) {
         return sale_outcome(sale->id, OutcomeCode::sale_has_lots);
     }
+    const bool follows_lots = command.rules_version >= Command::rules_of_0_8;
+    const std::int64_t own_ends_us = follows_lots ? move_of_own_ends_us(*sale, details) : 0;
+    if (follows_lots && moves_ends && sale->state == SaleState::paused && now.closes_at_us != 0 &&
+        details.closes_at_us >= now.closes_at_us) {
+        // The new end counts from now, but must not take back what the pause has added so far.
+        details.closes_at_us =
+            std::max(details.closes_at_us, now.closes_at_us + time_us_ - sale->paused_us);
+    }
     if (const auto refusal = refusal_of(*this, details, moves_ends))
         return sale_outcome(sale->id, *refusal);
     if (costs_buyers_more(details.fees, now.fees, limits::max_money_units) &&
         has_bids(*this, *sale)) {
         return sale_outcome(sale->id, OutcomeCode::fees_rise);
     }
+    const bool has_new_opening = details.opens_at_us != 0 && details.opens_at_us != now.opens_at_us;
+    if (follows_lots && (has_new_opening || own_ends_us < 0) &&
+        !lots_ending_too_early(*this, *sale, details).empty()) {
+        return sale_outcome(sale->id, OutcomeCode::lots_end_too_early);
+    }
+    const SaleDetails before = now;
     change_details(*sale, std::move(details), last_index_, command.rules_version);
     if (moves_ends && sale->state == SaleState::paused) sale->paused_us = time_us_;
-    if (moves_ends) schedule(*sale, 0, sale->lots.size(), command);
+    if (moves_ends) {
+        schedule(*sale, 0, sale->lots.size(), command, follows_lots ? &before : nullptr);
+    }
+    if (own_ends_us != 0) move_own_ends(*sale, own_ends_us, command);
     sales_.watch(sale->id);
     return sale_outcome(sale->id, OutcomeCode::accepted);
 }
@@ -243,6 +265,17 @@ void AuctionBook::steer(Sale& sale, SaleStep step, const Command& command) {
             act.end_us = !auction->place->has_own_end ? end_us
                          : has_duration ? time_us_ + auction->duration_seconds * 1'000'000
                                         : auction->in_log_time(auction->closing_time_us);
+            // Nobody is there to correct an end that has passed. After a restore, the confirmation
+            // gives the lot its time.
+            const bool has_missed_end = act.end_us != 0 && act.end_us <= time_us_ &&
+                                        rules_version_ >= Command::rules_of_0_8 &&
+                                        !restore_.is_waiting;
+            if (has_missed_end) {
+                auction->place->has_own_end = false;
+                act.end_us = end_us == 0 || end_us > time_us_
+                                 ? end_us
+                                 : time_us_ + limits::least_given_back_us;
+            }
         }
         if (decide(*auction, act, command).code == OutcomeCode::accepted)
             add_act(*auction, act, by);
@@ -299,6 +332,9 @@ Outcome AuctionBook::add_to_sale(CreateAuction create, const Command& command) {
     const bool has_own_end = names_end || create.rules->is_live;
     if (!has_own_end) create.closes_at_us = end_in_sale(*this, *sale, sale->ends_before(position));
     if (const auto refusal = refusal_of(*this, create, command)) return {.code = *refusal};
+    if (ends_before_opening(*this, sale, create.closes_at_us)) {
+        return {.code = OutcomeCode::ends_too_early};
+    }
     Outcome outcome = make_auction(next_id(), create, sale, has_own_end);
     sale->add_lot({create.lot_number, outcome.auction_id, create.rules->is_live});
     if (sale->state == SaleState::preview) displace(*sale, position + 1);
@@ -309,7 +345,7 @@ Outcome AuctionBook::add_to_sale(CreateAuction create, const Command& command) {
 // not opened, this adds no line to its journal, since each new lot can move all the others. The
 // line for its opening records the end.
 void AuctionBook::schedule(const Sale& sale, std::size_t first, std::size_t end,
-                           const Command& command) {
+                           const Command& command, const SaleDetails* before) {
     if (first == end) return;
     std::size_t ends_before = sale.ends_before(first);
     const auto lots = find_lots(*this, std::span(sale.lots).subspan(first, end - first));
@@ -321,6 +357,13 @@ void AuctionBook::schedule(const Sale& sale, std::size_t first, std::size_t end,
         Auction* const auction = &auctions_.to_change(*lot.auction);
         if (is_over(auction->status) || auction->place->has_own_end) continue;
         if (auction->status == AuctionStatus::open) {
+            if (before != nullptr) {
+                const std::int64_t old_us =
+                    staggered_end_us(clock_.to_log_us(before->closes_at_us),
+                                     before->interval_seconds, ends_before - 1);
+                act.end_us = rescheduled_end_us(*auction, old_us, act.end_us, time_us_);
+                if (act.end_us == 0) continue;
+            }
             act.holds_price = holds_falling_price(*auction, command);
             if (decide(*auction, act, command).code != OutcomeCode::accepted) continue;
             add_act(*auction, act, command.caller.value_or(""));

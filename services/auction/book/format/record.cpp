@@ -111,7 +111,8 @@ std::vector<Kind> list_kinds(std::type_identity<std::variant<All...>>, KindOf<Li
         kind(25, ConfirmRestore{}), kind(26, AddReceiptKey{}), kind(27, ChangeSetup{}),
         kind(29, FinishRestore{}), kind(29, AssignPayment{}), kind(30, NoteRequest{}),
         kind(31, ChangeDelivery{}), kind(33, SendAnnouncement{}), kind(33, ReleaseTickets{}),
-        kind(33, ChangeSeats{}), kind(33, RecordArrival{}), kind(35, UndoPayment{}));
+        kind(33, ChangeSeats{}), kind(33, RecordArrival{}), kind(35, UndoPayment{}),
+        kind(36, GiveTimeBack{}), kind(36, MoveLot{}));
 }
 
 const std::vector<Kind>& kinds() {
@@ -524,7 +525,19 @@ void fields(Is<SetSetting> auto& change, Codec& codec) {
 
 void fields(Is<SetClockOffset> auto& change, auto& codec) {
     codec(change.offset_us, change.started_us);
+    codec.numbered(field<1, 36>(change.is_outage));
     require_clock_offset(change.offset_us, codec);
+}
+
+void fields(Is<GiveTimeBack> auto& outage, auto& codec) {
+    codec(outage.direct_since_us, outage.gateway_since_us);
+    require_time(outage.direct_since_us, codec);
+    require_time(outage.gateway_since_us, codec);
+}
+
+void fields(Is<MoveLot> auto& move, auto& codec) {
+    codec(move.auction_id, move.by_us);
+    require_clock_offset(move.by_us, codec);
 }
 
 void fields(Is<ExtendAuctions> auto& extension, auto& codec) {

@@ -195,6 +195,10 @@ class ActionMembers {
         members_.text("act", "set_clock");
         members_.number("offset_us", shift.offset_us);
     }
+    void operator()(const MoveLot& move) {
+        members_.text("act", "move");
+        members_.number("by_us", move.by_us);
+    }
     void operator()(const ExtendAuctions& extension) {
         members_.text("act", "extend");
         members_.number("seconds", extension.seconds);

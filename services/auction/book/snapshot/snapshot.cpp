@@ -385,7 +385,8 @@ void AuctionBook::numbered_fields(auto& book, auto& codec) {
                    field<4, 19>(book.billing_),        //
                    field<5, 19>(book.outcomes_.keys),  //
                    field<6, 26>(book.receipt_keys_),   //
-                   field<7, 29>(book.restore_));
+                   field<7, 29>(book.restore_),        //
+                   field<8, 36>(book.outage_));
 }
 
 // Nodes of the previous version must read the snapshot as long as they can read the log.
