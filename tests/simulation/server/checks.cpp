@@ -175,6 +175,11 @@ void Log::check_end(const Write& create) const {
     if (all == by_auction_.end()) return;
     std::int64_t earliest_us = create.first_sent_us + create.duration_s * second_us;
     std::int64_t latest_us = create.answered_us + create.duration_s * second_us;
+    // Simulated lots last less than the least time after an outage, so they get their duration.
+    const std::int64_t outage_us = world_.shared().last_outage_us;
+    if (outage_us > create.first_sent_us) {
+        latest_us = std::max(latest_us, outage_us + (create.duration_s + 1) * second_us);
+    }
     const Extension& extension = world_.shared().extension;
     const bool is_extended =
         std::any_of(all->second.begin(), all->second.end(), [&](const auto* event) {
@@ -196,6 +201,7 @@ void Log::check_end(const Write& create) const {
     const auto difference = [&](std::int64_t from_us) {
         return std::to_string((seen->second - from_us) / 1000) + " ms";
     };
+    earliest_us = std::max(earliest_us, world_.time_faults().earliest_end_us(create));
     if (seen->second < earliest_us - early_tolerance_us) {
         wrong(Check::ends_on_time, create, "the auction ended early: " + difference(earliest_us));
     }

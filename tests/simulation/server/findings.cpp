@@ -74,6 +74,8 @@ constexpr struct {
     {"forgotten_limit", 1},
     {"waits_for_lost_entry", 26},
     {"stamps_by_wall_clock", 58},
+    {"outages_end_lots", 1},
+    {"steps_end_lots", 1},
     {"condition_before_key", 2},
     {"lock_forgets_condition", 260},
     {"lock_outlives_deadline", 1},
@@ -201,6 +203,8 @@ bool breaks(PlantedBug bug, Check check) {
         case PlantedBug::dropped_revocation:
             return check == Check::pauses_hold || check == Check::accounts_are_kept;
         case PlantedBug::forgotten_limit: return check == Check::limits_hold;
+        case PlantedBug::outages_end_lots:
+        case PlantedBug::steps_end_lots:
         case PlantedBug::stamps_by_wall_clock: return check == Check::ends_on_time;
         case PlantedBug::condition_before_key:
             return check == Check::first_outcome || check == Check::refusals_are_final;

@@ -20,7 +20,7 @@ enum class Check : std::uint8_t {
     real_time_order,     // a write is in the log after all that were acknowledged before it began
     equal_books,         // nodes have equal books at equal indexes
     records_are_whole,   // each appended command equals its decoded record
-    ends_on_time,        // auctions end at the time in the answer to their creation
+    ends_on_time,        // auctions end at their time, and not in an outage or by a wrong clock
     streams_are_complete,     // a subscriber gets each event once and in order, or a new snapshot
     receipts_verify,          // a receipt is in the proof of its auction
     history_is_complete,      // the history has every event of the log once
@@ -74,6 +74,8 @@ enum class PlantedBug : std::uint8_t {
     // In the auction service:
     waits_for_lost_entry,    // the owner waits for an entry that was replaced: answered_in_time
     stamps_by_wall_clock,    // the leader's wall clock decides when auctions end: ends_on_time
+    outages_end_lots,        // no time is given back: ends_on_time
+    steps_end_lots,          // a step of the clock is followed at once: ends_on_time
     condition_before_key,    // a repeated request fails because of its own change: first_outcome
                              // or writes_take_effect
     lock_forgets_condition,  // a conditional bid waits, and is then unconditional: conditions_hold

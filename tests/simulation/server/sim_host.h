@@ -19,7 +19,8 @@ struct Machine {
     const std::string name;
     SimDisk disk;
     std::int64_t wall_clock_error_us = 0;
-    std::int64_t boot_us = 1'000'000;  // the steady clock at the true time 0
+    std::int64_t wall_clock_step_us = 0;  // see TimeFaults
+    std::int64_t boot_us = 1'000'000;     // the steady clock at the true time 0
     double steady_rate = 1;
 };
 
@@ -67,7 +68,8 @@ class SimHost : public Host {
 
     Scheduler& loop() override { return loop_; }
     std::int64_t wall_clock_us() override {
-        return begin_us + queue_.now_us() + machine_.wall_clock_error_us;
+        return begin_us + queue_.now_us() + machine_.wall_clock_error_us +
+               machine_.wall_clock_step_us;
     }
     std::uint64_t random() override { return queue_.random(); }
     std::unique_ptr<Executor> make_thread(const std::string&,

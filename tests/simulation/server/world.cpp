@@ -74,6 +74,10 @@ Settings read_settings(const Node::Environment& environment, World& world,
     settings.check_record = [&world](const auction::Command& command, std::string_view record) {
         ++world.statistics().checks;
         count_command(world.statistics(), command);
+        if (command.action.is<auction::GiveTimeBack>()) {
+            ++world.statistics().workload["GiveTimeBack"];
+            world.shared().last_outage_us = world.queue().now_us();
+        }
         if (record.find(companion_mark) != std::string_view::npos) {
             world.report(Check::erased_are_gone, "a companion's name is in the log");
         }
@@ -105,7 +109,7 @@ Node::Node(World& world, const std::string& name, Environment environment)
     : world_(world), machine_(world.queue(), name), environment_(std::move(environment)) {}
 
 void Node::start() {
-    if (process_ != nullptr) return;
+    if (process_ != nullptr || world_.time_faults().keeps_down(name())) return;
     const std::uint64_t life = ++lives_;
     may_end_ = machine_.disk.sync_fails;
     const bool is_alone = world_.auction_nodes().size() == 1 && name() == "a1";
@@ -196,7 +200,11 @@ World::World(std::uint64_t seed, PlantedBug bug, bool trace)
                                         std::to_string(us / 1000) + " ms, after the faults");
         }
         // A sign-in is several writes, one after the other, and a fault may hit two of them.
-        const std::int64_t limit_us = (target == "/api/sign_in" ? 2 : 1) * answer_limit_us;
+        // In a long outage, two steps of any request can each wait for a leader until they time
+        // out.
+        const bool may_wait_twice =
+            target == "/api/sign_in" || time_faults_.had_no_node_since(queue_.now_us() - us);
+        const std::int64_t limit_us = (may_wait_twice ? 2 : 1) * answer_limit_us;
         if (us > limit_us) {
             report(us > 2 * limit_us ? Check::answered : Check::answered_in_time,
                    machine + " answers " + target + " after " + std::to_string(us / 1000) +
@@ -370,6 +378,7 @@ std::optional<Finding> World::run() {
     script_.at(healed_us, [this] { heal(); });
     script_.at(queue_.between(10 * second_us, healed_us + 10 * second_us),
                [this] { operator_.extend_auctions(); });
+    time_faults_.begin();
     compare_books();
     const auto run_until = [this](std::int64_t end_us) {
         while (queue_.now_us() < end_us && !finding_) {
@@ -400,6 +409,7 @@ std::optional<Finding> World::run() {
     if (!finding_) doorkeeper_.check();
     if (!finding_) twins_.check();
     if (!finding_) installer_.check();
+    if (!finding_) time_faults_.check();
     if (!finding_) lot_watcher_->check();
     if (!finding_) box_office_.check();
     if (!finding_) check_raised(*this, auction_nodes_.front());

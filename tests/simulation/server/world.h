@@ -28,6 +28,7 @@
 #include "tests/simulation/server/sim_host.h"
 #include "tests/simulation/server/sim_mail_server.h"
 #include "tests/simulation/server/sim_network.h"
+#include "tests/simulation/server/time_faults.h"
 #include "tests/simulation/server/treasurer.h"
 #include "tests/simulation/server/twins.h"
 
@@ -69,6 +70,7 @@ struct Shared {
     std::uint64_t acknowledged = 0;                   // the highest index in an answer
     std::map<std::string, std::int64_t> end_seen_us;  // by auction: the first event with its end
     Extension extension;
+    std::int64_t last_outage_us = 0;  // when a node has last given time back
     std::vector<std::string> images;  // hashes of images that lots can have
     // The only auction node was started with a wrong wall clock, and had no other node to ask.
     bool started_with_wrong_clock = false;
@@ -178,7 +180,10 @@ class World {
     std::set<std::string> places_with(const std::string& text) const;
     const std::vector<std::string>& auction_nodes() const { return auction_nodes_; }
 
+    const TimeFaults& time_faults() const { return time_faults_; }
+
     // ---- for operators
+    const std::vector<std::unique_ptr<Node>>& nodes() const { return nodes_; }
     Node& node(const std::string& name);
     // Adds a machine, and does not start it.
     void add_node(const std::string& name, Node::Environment environment);
@@ -251,6 +256,7 @@ class World {
     TicketBuyers ticket_buyers_{*this, card_guests_};
     Twins twins_{*this};
     Installer installer_{*this};
+    TimeFaults time_faults_{*this};
 };
 
 }  // namespace gavel::server_simulation
