@@ -20,16 +20,6 @@ constexpr std::int64_t older_backup_seconds = 30 * 86'400;
 // Has the time of the first backup after the upgrade. The kept backup itself can be much older.
 constexpr const char* kept_since_name = "kept-since";
 
-std::vector<std::string> names_in_folder(const std::string& folder,
-                                         const std::function<bool(const std::string&)>& is_chosen) {
-    std::vector<std::string> names;
-    for (const auto& entry : std::filesystem::directory_iterator(folder)) {
-        std::string name = entry.path().filename();
-        if (is_chosen(name)) names.push_back(std::move(name));
-    }
-    return names;
-}
-
 bool is_upgrade_backup(const std::string& name) {
     return name.starts_with(before_upgrade_prefix);
 }
@@ -82,6 +72,16 @@ void remove_backup(const BackupFolder& folder) {
 }
 
 }  // namespace
+
+std::vector<std::string> names_in_folder(const std::string& folder,
+                                         const std::function<bool(const std::string&)>& is_chosen) {
+    std::vector<std::string> names;
+    for (const auto& entry : std::filesystem::directory_iterator(folder)) {
+        std::string name = entry.path().filename();
+        if (is_chosen(name)) names.push_back(std::move(name));
+    }
+    return names;
+}
 
 std::string keep_backup_before_upgrade(const BackupFolder& folder, std::int64_t now_s) {
     const BackupFolder kept(

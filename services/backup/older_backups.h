@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
 namespace gavel {
 
@@ -24,6 +25,10 @@ std::string remove_expired_upgrade_backups(const BackupFolder& folder, std::int6
 // has all of its log entries. True if it was deleted.
 bool remove_expired_backup(const BackupFolder& unused, const BackupFolder& current,
                            std::int64_t now_s);
+
+// The names of the chosen entries of a folder.
+std::vector<std::string> names_in_folder(const std::string& folder,
+                                         const std::function<bool(const std::string&)>& is_chosen);
 
 // Moves the chosen entries of a folder to its new subfolder set-aside-N, together with those of an
 // interrupted call. Returns the subfolder's path; "" if there was nothing to move. Gavel never

@@ -12,22 +12,13 @@
 
 #include "common/storage/exclusive_database.h"
 #include "common/storage/files.h"
+#include "services/backup/older_backups.h"
 
 namespace gavel {
 namespace {
 
 constexpr const char* volume_draft_name = "incoming";
 constexpr const char* volume_block_name = "unfinished";
-
-std::vector<std::string> chosen_entries(const std::string& folder,
-                                        const std::function<bool(const std::string&)>& is_chosen) {
-    std::vector<std::string> names;
-    for (const auto& entry : std::filesystem::directory_iterator(folder)) {
-        std::string name = entry.path().filename();
-        if (is_chosen(name)) names.push_back(std::move(name));
-    }
-    return names;
-}
 
 bool is_blocked_volume(const std::string& folder) {
     std::error_code unreadable;  // the service reports this error when it opens its data
@@ -81,7 +72,7 @@ std::string Volume::draft() const {
 }
 
 bool Volume::has_data() const {
-    return !is_blocked_volume(folder_) && !chosen_entries(folder_, is_volume_data).empty();
+    return !is_blocked_volume(folder_) && !names_in_folder(folder_, is_volume_data).empty();
 }
 
 void Volume::block(const std::string& command) const {
@@ -90,7 +81,7 @@ void Volume::block(const std::string& command) const {
 
 std::string Volume::install() const {
     std::string aside = set_entries_aside(folder_, is_volume_data);
-    for (const std::string& name : chosen_entries(draft(), is_volume_data)) {
+    for (const std::string& name : names_in_folder(draft(), is_volume_data)) {
         rename_file(draft() + '/' + name, folder_ + '/' + name);
     }
     return aside;
