@@ -490,6 +490,21 @@ TEST_CASE("the time without a leader or with a full disk is given back, also if 
     CHECK(std::abs(o.left_s(id) - 200) <= 2);
 }
 
+TEST_CASE("an owner that has lost its majority ends no lot, also before it notices that") {
+    Owner o;
+    const AuctionId id = o.make(300);
+    o.pass_s(299);
+    o.log.is_cut_off = true;
+    o.pass_s(2);
+    CHECK(o.log.records.size() == 1);
+    o.log.lose_ownership();
+    o.scheduler.advance_ms(40'000);
+    o.log.is_cut_off = false;
+    o.log.continue_ownership();
+    o.apply();
+    CHECK(o.left_s(id) == 120);
+}
+
 TEST_CASE("while a node knows only format 35, an outage extends all lots") {
     Owner o;
     o.house->set_common_rules(Command::rules_of_0_8 - 1);
@@ -511,6 +526,7 @@ TEST_CASE("without a gateway only anonymous lots without rules end, and the othe
     CHECK(o.status(plain) == AuctionStatus::ended);
     CHECK(o.status(ruled) == AuctionStatus::open);
     CHECK(o.house->hold_on(bid(ruled, "ann", 60)) == SubmitError::end_undecided);
+    CHECK(o.house->hold_on(close(ruled)) == SubmitError::end_undecided);
     o.pass_s(1, true);
     CHECK(o.left_s(ruled) == 120);
     CHECK(o.house->hold_on(bid(ruled, "ann", 60)) == SubmitError::none);

@@ -29,7 +29,7 @@ class FakeLog : public CommandLog {
         appended_.push_back({++last_index_, epoch_, Payload(std::move(record))});
         return {AppendError::none, last_index_, epoch_};
     }
-    void confirm(std::function<void(bool)> done) override { done(owner_); }
+    void confirm(std::function<void(bool)> done) override { done(owner_ && !is_cut_off); }
     void read(std::uint64_t, std::uint64_t, const Visit&) const override {
         throw std::runtime_error("nothing is stored");
     }
@@ -83,6 +83,7 @@ class FakeLog : public CommandLog {
     void refuse(AppendError refusal) { refusal_ = refusal; }
 
     std::vector<std::string> records;  // all that were appended
+    bool is_cut_off = false;           // from its majority, which the owner does not know yet
 
   private:
     StateMachine* reader_ = nullptr;

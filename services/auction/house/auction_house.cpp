@@ -422,7 +422,7 @@ void AuctionHouse::apply_command(const LogEntry& entry, std::unique_ptr<Submissi
 void AuctionHouse::watch_time() {
     if (!owns_log_ || !is_caught_up_owner()) return;
     if (!expiry_) {
-        expiry_ = std::make_unique<ExpiryWatch>(scheduler(), live_.book(), clock_,
+        expiry_ = std::make_unique<ExpiryWatch>(scheduler(), *log_, live_.book(), clock_,
                                                 std::bind_front(&AuctionHouse::is_held, this),
                                                 std::bind_front(&AuctionHouse::submit, this));
         scheduler().cancel(clock_timer_);
@@ -502,13 +502,14 @@ SubmitError AuctionHouse::hold_on(const Command& command) const {
     if (is_quiet || !expiry_) return SubmitError::none;
     const Auction* const lot = live_.book().find(auction_of(action));
     const bool bids = action.is<PlaceBid>() || action.is<PlaceBids>() || action.is<BuyNow>();
-    if (!bids || lot == nullptr || is_over(lot->status)) return SubmitError::none;
-    if (clock_watch_->disputes_end_of(*lot)) return SubmitError::clocks_disagree;
+    if (lot == nullptr || is_over(lot->status)) return SubmitError::none;
+    if (bids && clock_watch_->disputes_end_of(*lot)) return SubmitError::clocks_disagree;
     if (waits_for_operator(live_.book()) || !lot->time_is_over(clock_.now_us())) {
         return SubmitError::none;
     }
+    // A gateway that has just returned can be faster with any request than with its report.
     const bool may_move =
-        may_have_skipped || (needs_gateway(*lot) && outages_->is_gateway_outage());
+        (bids && may_have_skipped) || (needs_gateway(*lot) && outages_->is_gateway_outage());
     return may_move ? SubmitError::end_undecided : SubmitError::none;
 }
 

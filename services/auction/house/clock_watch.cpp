@@ -11,7 +11,8 @@
 namespace gavel::auction {
 namespace {
 
-constexpr std::int64_t least_dispute_us = 60'000'000;
+// While a smaller difference between clocks is undecided, lots end by the time that really passes.
+constexpr std::int64_t large_difference_us = 60'000'000;
 // Two measurements of the same offset differ by less than this.
 constexpr std::int64_t same_offset_us = 1'000'000;
 
@@ -27,7 +28,8 @@ std::int64_t ClockWatch::disputed_us() const {
 void ClockWatch::begin() {
     LogClock& clock = parts_.clock;
     if (disputed_us() == 0) return;
-    if (disputed_us() - clock.started_us() < least_dispute_us) return clock.set_disputed_unix_us(0);
+    if (disputed_us() - clock.started_us() < large_difference_us)
+        return clock.set_disputed_unix_us(0);
     service_logger("auction_service")
         ->warn(
             "the clocks disagree and nothing decides, so auctions that end within {} s wait for "
@@ -60,7 +62,7 @@ void ClockWatch::check() {
     const bool is_harmless = correction && !correction->is_outage;
     may_have_skipped_ =
         difference->offset_us - (is_harmless ? correction->offset_us : recorded_us) >=
-        limits::least_outage_us;
+        large_difference_us;
     if (!lasting_us || is_correcting_) return;
     const std::int64_t step_s = std::llround(
         static_cast<double>((correction ? correction->offset_us : *lasting_us) - recorded_us) /

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/log/command_log.h"
 #include "common/log/log_clock.h"
 #include "common/runtime/lifetime.h"
 #include "common/runtime/scheduler.h"
@@ -25,9 +26,10 @@ class ExpiryWatch {
 
     // Borrows all of them. `submit` appends a command. Call schedule_next() when a hold may have
     // ended.
-    ExpiryWatch(Scheduler& scheduler, const AuctionBook& book, const LogClock& clock,
-                AuctionBook::IsHeld is_held, Submit submit)
+    ExpiryWatch(Scheduler& scheduler, CommandLog& log, const AuctionBook& book,
+                const LogClock& clock, AuctionBook::IsHeld is_held, Submit submit)
         : scheduler_(scheduler),
+          log_(log),
           book_(book),
           clock_(clock),
           is_held_(std::move(is_held)),
@@ -43,7 +45,7 @@ class ExpiryWatch {
         timer_ = {};
         const auto due_us = next_expiry_us();
         if (!due_us || expiring_ > 0) return;
-        timer_ = scheduler_.call_at(std::max(*due_us, not_before_us_), [this] { expire_due(); });
+        timer_ = scheduler_.call_at(std::max(*due_us, not_before_us_), [this] { confirm_log(); });
     }
 
   private:
@@ -62,8 +64,19 @@ class ExpiryWatch {
         return next_us;
     }
 
-    void expire_due() {
-        const std::int64_t now_us = clock_.now_us();
+    // An owner notices only after a while that it has lost its majority or its database. A command
+    // from that time could still be committed after the outage, and end a lot in it.
+    void confirm_log() {
+        expiring_ = 1;
+        log_.confirm(lifetime_.guard([this, now_us = clock_.now_us()](bool is_confirmed) {
+            expiring_ = 0;
+            if (is_confirmed) return expire_due(now_us);
+            not_before_us_ = scheduler_.now_us() + retry_after_refusal_ms * 1000;
+            schedule_next();
+        }));
+    }
+
+    void expire_due(std::int64_t now_us) {
         std::vector<Action> actions;
         if (scheduler_.now_us() >= paused_until_us_) {
             for (const AuctionId id :
@@ -88,11 +101,12 @@ class ExpiryWatch {
     }
 
     Scheduler& scheduler_;
+    CommandLog& log_;
     const AuctionBook& book_;
     const LogClock& clock_;
     const AuctionBook::IsHeld is_held_;
     Submit submit_;
-    std::size_t expiring_ = 0;        // commands that were submitted and not yet answered
+    std::size_t expiring_ = 0;        // requests to the log that are not answered yet
     std::int64_t not_before_us_ = 0;  // after a refusal
     std::int64_t paused_until_us_ = 0;
     TimerId timer_;

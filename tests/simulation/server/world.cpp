@@ -89,6 +89,18 @@ Settings read_settings(const Node::Environment& environment, World& world,
     return settings;
 }
 
+// The first nodes that start after all were down have only their wall clocks.
+void note_clock_at_start(World& world, const Machine& machine) {
+    const std::int64_t now_us = world.queue().now_us();
+    const auto runs_log = [](const auto& node) { return node->has_log() && node->runs(); };
+    Shared& shared = world.shared();
+    if (std::ranges::none_of(world.nodes(), runs_log)) shared.first_start_us = now_us;
+    if (now_us - shared.first_start_us < World::second_us &&
+        std::abs(machine.wall_clock_error_us) > World::second_us) {
+        shared.started_with_wrong_clock = true;
+    }
+}
+
 }  // namespace
 
 void Statistics::add(const Statistics& other) {
@@ -112,10 +124,7 @@ void Node::start() {
     if (process_ != nullptr || world_.time_faults().keeps_down(name())) return;
     const std::uint64_t life = ++lives_;
     may_end_ = machine_.disk.sync_fails;
-    const bool is_alone = world_.auction_nodes().size() == 1 && name() == "a1";
-    if (is_alone && std::abs(machine_.wall_clock_error_us) > World::second_us) {
-        world_.shared().started_with_wrong_clock = true;
-    }
+    if (has_log()) note_clock_at_start(world_, machine_);
     host_ = std::make_unique<SimHost>(world_.queue(), world_.network(), machine_);
     try {
         process_ = std::make_unique<Process>(

@@ -72,7 +72,8 @@ struct Shared {
     Extension extension;
     std::int64_t last_outage_us = 0;  // when a node has last given time back
     std::vector<std::string> images;  // hashes of images that lots can have
-    // The only auction node was started with a wrong wall clock, and had no other node to ask.
+    std::int64_t first_start_us = 0;  // of an auction node after all were down
+    // One of the nodes that started then had a wrong wall clock.
     bool started_with_wrong_clock = false;
 };
 

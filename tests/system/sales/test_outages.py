@@ -221,6 +221,19 @@ class InPostgreSQL(Timed):
         self.assert_answer(second.bid(lot, "ann", 60), 200)
         self.assert_left(second, lot, 600)
 
+    def test_a_quiet_house_notices_that_its_database_is_away(self):
+        self.allow_fault("database", "the test stops it")
+        gavel = self.platform(environment=self.clock.environment)
+        lot = gavel.create(duration_seconds=60)["id"]
+        self.postgres.kill()
+        try:
+            wait_for(lambda: ask_node(gavel, "GET", "/raft/status").json["role"] != "leader", 5,
+                     "it no longer leads")
+            self.serve_for(75, gavel)
+        finally:
+            self.postgres.start()
+        self.assert_left(gavel, lot, 60)
+
 
 class SteppedClock(Timed):
     is_steady_too = False
