@@ -244,7 +244,6 @@ TEST_CASE(
     "a long answer is rendered while it is read, and has the auction as it was after the command") {
     const std::string bidder(limits::max_bidder_bytes, 'b');
     std::string bids;
-    std::string expected;
     for (int i = 1; i <= 1'000; ++i) {
         if (i > 1) bids += ',';
         bids += bid_of(bidder, std::to_string(100 + i));

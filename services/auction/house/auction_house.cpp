@@ -203,6 +203,7 @@ void AuctionHouse::read_archive(std::function<std::vector<LeftAuction>(Archive&)
                                 std::function<void(std::optional<std::vector<LeftAuction>>)> then) {
     using Auctions = std::optional<std::vector<LeftAuction>>;
     if (feed_->suspended()) return then(std::nullopt);
+    // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): the guard owns the copy of `then`
     auto finish = lifetime_.guard([this, then,
                                    unstored = feed_->unstored_archive()](Auctions found) {
         if (found) {
