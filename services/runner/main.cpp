@@ -270,14 +270,21 @@ std::string verify_folder_or_archive(const std::string& path) {
     return verify_backup(OpenedBackup(path, std::filesystem::temp_directory_path(none)).folder());
 }
 
-// A script runs the command just after it has started the server, which then creates its secret.
-void wait_for_secret() {
-    for (int attempt = 0; attempt < 50; ++attempt) {
+// A script runs the command just after it has started the server, which then creates its secret and
+// opens its port. If that takes too long, the command reports the error.
+void wait_for_starting_server() {
+    const auto answers = [] {
         try {
-            return Settings::read(Environment()).read_secrets();
-        } catch (const ConfigError&) {  // the command reports one that lasts
-            std::this_thread::sleep_for(std::chrono::milliseconds(100));
+            Settings settings = Settings::read(Environment());
+            settings.read_secrets();
+            return GatewayClient(settings).answers();
+        } catch (const ConfigError&) {
+            return false;
         }
+    };
+    const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+    while (!answers() && std::chrono::steady_clock::now() < until) {
+        std::this_thread::sleep_for(std::chrono::milliseconds(100));
     }
 }
 
@@ -562,7 +569,7 @@ int run(std::vector<std::string> arguments) {
 
     RestoreConfirmation confirmation;
     command = add("confirm-restore", "let a restored house go on", [&] {
-        wait_for_secret();
+        wait_for_starting_server();
         std::cout << confirm_restore(confirmation);
     });
     command
