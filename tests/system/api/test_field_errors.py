@@ -244,6 +244,8 @@ class Persons(Calls):
         sale = self.sale()
         self.sold(sale, ann, 10)
         self.ask("PATCH", f"/sales/{sale}/guests", {"guests": [{"account": ann.number}]})
+        wait_for(lambda: self.ask("GET", f"/audit?account={ann.number}")["rows"], 10,
+                 "her sign-in is in the audit log")
         for path in ("/accounts/{}", "/accounts/{}/unsettled", "/accounts?numbers={}",
                      "/sessions?account={}", "/audit?account={}", f"/sales/{sale}/invoices/{{}}",
                      f"/sales/{sale}/paddles?accounts={{}}",
