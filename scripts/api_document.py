@@ -196,8 +196,7 @@ class Names:
                 members.setdefault(name, []).append(object_in(properties, name))
         names = self._array("std::string_view", [json.dumps(name) for name in members])
         objects = self._array("const ObjectNames*", [self._object(one) for one in members.values()])
-        is_closed = json.dumps(all("additionalProperties" in form for form in forms))
-        return "&" + self._constant(f"constexpr ObjectNames @{{{names}, {objects}, {is_closed}}};")
+        return "&" + self._constant(f"constexpr ObjectNames @{{{names}, {objects}}};")
 
     def _body(self, method: str, operation: Object) -> str:
         if method == "GET":

@@ -8,6 +8,7 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/json_request.h"
 #include "common/logging/logging.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 
@@ -137,6 +138,9 @@ BiddingService::BiddingService(Scheduler& scheduler, ServiceClient& auctions, Ac
 
 Response BiddingService::validate_bid(const JSONRequest& request) {
     const auto& object = request.object();
+    if (request.caller().has_credential()) {
+        Fields(object).allow_only({"amount", "current_bid", "bidder"});
+    }
     const double amount = read_number(object, "amount");
     const double current_bid = read_number(object, "current_bid");
     const bool named = has_bidder(object);

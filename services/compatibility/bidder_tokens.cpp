@@ -6,6 +6,7 @@
 
 #include "common/base/crypto.h"
 #include "common/base/text.h"
+#include "common/http/client/forwarding.h"
 #include "common/http/json_request.h"
 #include "services/contract/limits.h"
 #include "services/contract/names.h"

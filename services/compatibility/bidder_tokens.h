@@ -14,10 +14,6 @@
 
 namespace gavel::compatibility {
 
-// The header that carries a client's token from the port where it arrived to the auction service,
-// so that only that service needs the key. forwarded() passes it on.
-inline constexpr const char* bidder_token_header = "Gavel-Bidder-Token";
-
 // `expires_s`: Unix time. Throws std::runtime_error for a name that no bidder can have.
 std::string make_bidder_token(std::string_view key, const std::string& name,
                               std::int64_t expires_s);

@@ -4,10 +4,8 @@
 
 namespace gavel::compatibility {
 
-// Adds to the handler of a port what programs for earlier releases rely on: it passes a bidder's
-// token on, warns of the ignored fields of a create, and shows `bidder_tokens` in the status. The
-// warning depends on the request alone, so it is the same with a coordinator and for a repeated
-// request. Loop thread only; borrows the handler.
+// Adds bidder tokens to the handler of a port: it passes a token on, and shows `bidder_tokens` in
+// the status. Loop thread only; borrows the handler.
 class CompatibilityHandler : public JSONRequestHandler {
   public:
     // `has_tokens`: BIDDER_TOKEN_KEY is set.

@@ -6,6 +6,7 @@
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
 #include "common/http/piece_stream.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 
@@ -128,6 +129,9 @@ void HistoryService::post_event(const JSONRequest& request, const Responder& res
     const auto& object = request.object();
     if (is_type_of_the_log(object) && !request.is_from_service()) {
         throw HTTPError(401, "events of this type come from the auction log; choose another type");
+    }
+    if (request.caller().has_credential()) {
+        Fields(object).allow_only({"auction_id", "event_type", "payload"});
     }
     posted_events_.add(
         {json_field(object, "auction_id", "null", limits::max_event_field_bytes),

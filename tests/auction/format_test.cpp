@@ -171,9 +171,10 @@ TEST_CASE("estimates and donor are public, can be edited, and are part of the pr
 
 TEST_CASE("a create names the estimate or donor that it cannot use") {
     const auto reason = [](const std::string& members) {
-        const auto unusable = unusable_fields(
-            parse_json(R"({"name":"Cake","starting_bid":5,"currency":"JPY",)" + members + "}"));
-        return unusable.empty() ? "" : unusable.front().reason;
+        const JSONRequest request(
+            "POST", "/", R"({"name":"Cake","starting_bid":5,"currency":"JPY",)" + members + "}");
+        const auto ignored = read_new_auction(request, request.object()).ignored;
+        return ignored.empty() ? "" : ignored.front().advice;
     };
     CHECK(reason(R"("estimate_low":8,"estimate_high":8,"donor":"Inn")") == "");
     CHECK(reason(R"("estimate_low":9,"estimate_high":8)") ==

@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <string>
 
@@ -54,6 +55,14 @@ struct DetailedSale : SaleBook {
         return parse_json('{' + public_details(at(lot), book.public_clock()) + '}');
     }
 };
+
+TEST_CASE("each rule makes a request strict, unless it decides neither price nor winner") {
+    for (const LotField& row : lot_fields()) {
+        const std::string_view name = row.name;
+        if (row.group != LotField::Group::rule || name == "currency" || name == "seller") continue;
+        CHECK_MESSAGE(std::ranges::count(api::deciding_fields(), name) == 1, row.name);
+    }
+}
 
 TEST_CASE("each detail of a lot is stored, shown and hashed, after a create and after an edit") {
     for (const LotField& row : lot_fields()) {

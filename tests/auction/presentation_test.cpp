@@ -48,7 +48,21 @@ TEST_CASE("presentation: each new field waits until all nodes know it, and no ol
     const std::string longest(limits::max_setting_value_bytes, 'x');
     CHECK(first_rules_version(SetSetting{profile_setting, longest + 'x'}) == 24);
     CHECK(first_rules_version(SetSetting{profile_setting, longest}) < 17);
+    CHECK(first_rules_version(SetSetting{profile_setting, "{}", SetSetting::When::merged}) == 36);
     CHECK(first_rules_version(CreateSale{evening()}) == 19);
+}
+
+TEST_CASE("presentation: a merged setting keeps its other members, and stays within its limit") {
+    SettingsTable settings;
+    const auto merge = [&settings](const std::string& patch) {
+        return settings.apply({profile_setting, patch, SetSetting::When::merged}, 1);
+    };
+    const std::string half(limits::max_profile_bytes / 2, 'x');
+    CHECK(merge(R"({"name":"Hall","terms":")" + half + R"("})"));
+    CHECK_FALSE(merge(R"({"payment":")" + half + R"("})"));
+    CHECK_FALSE(merge("["));
+    CHECK(merge(R"({"terms":null,"iban":"DE"})"));
+    CHECK(settings.all().at(profile_setting).value == R"({"iban":"DE","name":"Hall"})");
 }
 
 TEST_CASE("presentation: a level keeps its text when others come or go") {

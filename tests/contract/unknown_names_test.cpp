@@ -45,12 +45,33 @@ TEST_CASE("an unknown name is found in the query, in an inner object and in an e
           "refused fees.premium[0].percnt");
 }
 
-TEST_CASE("strict handling turns each warning into a refusal") {
-    const Headers strict{{"Prefer", "return=minimal, handling=strict"}};
-    CHECK(verdict_on("/api/links", R"({"limt":5})") == "limt is ignored: use limit");
-    CHECK(verdict_on("/api/links", R"({"limt":5})", "", strict) == "refused limt");
-    CHECK(verdict_on("/api/links", R"({"limit":5})", "?x", strict) == "refused x");
-    CHECK(verdict_on("/api/links", R"({"limit":5})", "", strict).empty());
+TEST_CASE("only the routes of the earlier platforms ignore a name") {
+    CHECK(verdict_on("/api/auctions", R"({"nmae":5})") == "nmae is ignored: use name");
+    CHECK(verdict_on("/api/links", R"({"limt":5})") == "refused limt");
+    CHECK(verdict_on("/api/links", R"({"limit":5})", "?x") == "refused x");
+    CHECK(verdict_on("/api/links", R"({"limit":5})").empty());
+}
+
+TEST_CASE("they are strict for a client that prefers it, or that has a bidder's token") {
+    const auto with = [](const char* name, const char* value) {
+        return verdict_on("/api/auctions", R"({"nmae":5})", "", {{name, value}});
+    };
+    CHECK(with("Prefer", "return=minimal, handling=strict") == "refused nmae");
+    CHECK(with(bidder_token_header, "616e6e.2113584461.efcb") == "refused nmae");
+    CHECK(with(bidder_token_header, "eyJhbGci.eyJzdWIi.SflKxw") == "nmae is ignored: use name");
+}
+
+TEST_CASE("they are strict once a field decides the price or the winner") {
+    CHECK(verdict_on("/api/auctions", R"({"nmae":5,"proxy":true})") == "refused nmae");
+    CHECK(verdict_on("/api/auctions", R"({"reserve":5})", "?x") == "refused x");
+    CHECK(verdict_on("/api/auctions", R"({"soft_close":{"x":1}})") == "refused soft_close.x");
+    CHECK(verdict_on("/auction.AuctionGateway/Execute", R"({"auction":{"reserve":5},"x":1})") ==
+          "refused x");
+    CHECK(verdict_on("/api/auctions/<auction_id>/bids/bulk",
+                     R"({"bids":[{"x":1},{"max_amount":2}]})") == "refused bids[0].x");
+    CHECK(
+        verdict_on("/api/auctions", R"({"nmae":5,"currency":"EUR","proxy":false,"dutch":null})") ==
+        "nmae is ignored: use name");
 }
 
 TEST_CASE("a route that has ignored its body still accepts one that is not JSON") {

@@ -14,11 +14,9 @@ constexpr std::string_view passed_back_headers[] = {
     "Gavel-Index",   "Gavel-Receipt",  account_header,    "Content-Type",
     error_header,    unlimited_header, next_header,       "Location",
     replayed_header, "Retry-After",    "Gavel-Truncated", changed_header,
-    "Gavel-Lost",    "Gavel-Warning",  "Gavel-Salt",      param_header,
+    "Gavel-Lost",    warning_header,   "Gavel-Salt",      param_header,
 };
 
-// Only the auction service checks it (services/compatibility/bidder_tokens.h).
-constexpr const char* bidder_token_header = "Gavel-Bidder-Token";
 constexpr std::size_t max_token_bytes = 1'000;  // a valid one is shorter
 
 }  // namespace
@@ -70,6 +68,9 @@ ServiceRequest forwarded_for(std::optional<std::string_view> client, const JSONR
         following(request, request.method(), std::move(target), std::move(body));
     outgoing.takes_stream = true;
     if (request.prefers_minimal()) outgoing.headers.add("Prefer", "return=minimal");
+    if (prefers(request.headers(), "handling", "strict")) {
+        outgoing.headers.add("Prefer", "handling=strict");
+    }
     if (client) outgoing.headers.add(client_header, *client);
     if (const auto token = request.header(bidder_token_header)) {
         outgoing.headers.add(bidder_token_header, token->substr(0, max_token_bytes));

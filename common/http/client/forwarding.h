@@ -18,6 +18,10 @@ inline constexpr const char* write_number_header = "Gavel-Write-Number";
 // response may be long. Between services only: clients cannot set it.
 inline constexpr const char* client_header = "Gavel-Client";
 
+// Carries a bidder's token from the port where it arrived to the auction service, so that only that
+// service needs the key.
+inline constexpr const char* bidder_token_header = "Gavel-Bidder-Token";
+
 // In a long page of a list, whose body is still being rendered: the `after` of the next page. The
 // gateway makes a `Link` of it.
 inline constexpr const char* next_header = "Gavel-Next";
@@ -25,6 +29,9 @@ inline constexpr const char* next_header = "Gavel-Next";
 // In the answer with one auction: the entry of the log that changed it last. The gateway makes an
 // `ETag` of it.
 inline constexpr const char* changed_header = "Gavel-Changed";
+
+// Lists the parts of a request that had no effect.
+inline constexpr const char* warning_header = "Gavel-Warning";
 
 // In the first answer again, which a repeated request with the same Idempotency-Key gets.
 inline constexpr const char* replayed_header = "Idempotent-Replayed";

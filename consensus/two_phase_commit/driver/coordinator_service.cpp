@@ -198,6 +198,8 @@ void CoordinatorService::finish(const Result& result) {
                                               : aborted_);
     switch (result.kind) {
         case Result::Kind::committed:
+            if (!call->warning.empty()) call->answer.headers.set(warning_header, call->warning);
+            [[fallthrough]];
         case Result::Kind::refused: call->respond(std::move(call->answer)); return;
         case Result::Kind::too_late:
             call->respond(JSONResponse::unavailable(
@@ -398,6 +400,9 @@ Message CoordinatorService::read_answer(const Message& sent, Response& response)
         const json vote = response.status == 200 ? small_object(response) : json::object();
         const bool agrees = vote.value("vote", "") == "commit";
         answer.type = agrees ? MessageType::vote_commit : MessageType::vote_abort;
+        if (const auto call = calls_.find(sent.id); call != calls_.end() && is_record_owner) {
+            call->second->warning = response.headers.find(warning_header).value_or("");
+        }
         if (!agrees) answer.reason = small_object(response).value("error", "");
         // The record owner answers with success when it has done the same request before.
         if (!agrees && !is_record_owner && is_success(response.status)) {

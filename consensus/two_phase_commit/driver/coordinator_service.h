@@ -73,6 +73,7 @@ class CoordinatorService : public JSONRequestHandler {
         Response answer = {};          // of the record owner, or of the participant that refused
         const char* phase = nullptr;   // for the trace; null outside a transaction
         std::int64_t phase_began_us = 0;
+        std::string warning = {};  // of the record owner's vote to commit
     };
 
     void begin(const JSONRequest& request, const Responder& respond);

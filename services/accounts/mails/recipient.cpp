@@ -4,6 +4,7 @@
 #include "common/http/invalid_field.h"
 #include "common/mail/mail.h"
 #include "common/texts/catalogue.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/mail_texts.h"
 
@@ -17,7 +18,8 @@ std::string read_email(const nlohmann::json& object) {
 }
 
 std::string read_language(const nlohmann::json& object) {
-    return mail_texts().language_for(text_member(object, "language"));
+    const auto field = Fields(object).find("language");
+    return mail_texts().language_for(field ? field->text() : "");
 }
 
 std::string read_region(const nlohmann::json& object) {

@@ -9,7 +9,7 @@ namespace gavel::accounts {
 
 // The member `email`, without blanks around it. Throws HTTPError 400.
 std::string read_email(const nlohmann::json& object);
-// The language of mails for the member `language`; "" if there is none.
+// The language of mails for the member `language`; "" if there is none. Throws HTTPError 400.
 std::string read_language(const nlohmann::json& object);
 // The member `region` if it is the code of a country, else "".
 std::string read_region(const nlohmann::json& object);

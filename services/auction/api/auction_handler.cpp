@@ -1,7 +1,9 @@
 #include "services/auction/api/auction_handler.h"
 
+#include <algorithm>
 #include <functional>
 #include <utility>
+#include <vector>
 
 #include "services/auction/api/answers.h"
 #include "services/auction/api/house_setup_handler.h"
@@ -15,17 +17,40 @@
 namespace gavel::auction {
 namespace {
 
+bool checks_own_body(const api::Operation& operation) {
+    // A usual bid is read without a JSON document. For accounts, the gateway composes other bodies.
+    return &operation == &api::operation_at("POST", "/api/auctions/<auction_id>/bid") ||
+           &operation == &api::operation_at("POST", "/api/accounts") ||
+           &operation == &api::operation_at("PATCH", "/api/accounts/<account>");
+}
+
+// Services add query parameters of their own. Those that lack the cluster's secret are anonymous.
+void check_query_of_client(api::Operation operation, const JSONRequest& request) {
+    if (request.is_from_service() || !request.caller().has_credential()) return;
+    std::vector<std::string_view> known(operation.query.begin(), operation.query.end());
+    for (const std::string_view of_nodes : {"level", "min_index"}) {
+        if (std::ranges::count(known, of_nodes) == 0) known.push_back(of_nodes);
+    }
+    operation.query = known;
+    api::check_names(operation, request, api::Checked::query);
+}
+
 // Clients can also call this service directly, and a gateway of another release may know other
-// fields. So a route refuses the same fields as its public counterpart under /api.
-void refuse_unknown_fields(Router& router) {
+// fields. So a route checks the same names as its public counterpart under /api.
+void check_names(Router& router) {
     for (const Router::Route* const route : router.routes()) {
         const auto* const operation = api::find_operation(route->method, "/api" + route->pattern);
-        if (operation == nullptr || !api::refuses_fields(*operation)) continue;
-        router.decorate(operation->method, std::string(route->pattern),
-                        [operation](const auto& request, const auto& respond, const auto& next) {
-                            api::check_names(*operation, request, api::Checked::body);
-                            next.answer(request, respond);
-                        });
+        if (operation == nullptr) continue;
+        const auto check = [operation, checks_body = !checks_own_body(*operation)](
+                               const auto& request, const auto& respond, const auto& next) {
+            check_query_of_client(*operation, request);
+            if (!checks_body) return next.answer(request, respond);
+            auto ignored = api::check_names(*operation, request, api::Checked::body);
+            if (request.is_from_service()) ignored.clear();  // the gateway has listed them
+            api::with_warnings(std::move(ignored), respond,
+                               [&](const Responder& warning) { next.answer(request, warning); });
+        };
+        router.decorate(operation->method, std::string(route->pattern), check);
     }
 }
 
@@ -69,7 +94,7 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
     add(charges_handler(submitter_, people_, courier_));
     add(attachments_handler(attachments));
     add(log_handler(house_));
-    refuse_unknown_fields(router());
+    check_names(router());
     add_health_routes();
 }
 

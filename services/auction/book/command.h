@@ -227,7 +227,8 @@ struct FinishTransaction {
 
 // Stores a text under a name for other services (SettingsTable).
 struct SetSetting {
-    enum class When : std::uint8_t { always = 0, is_new = 1, exists = 2 };
+    // With `merged`, the setting is a JSON object, and the value a patch of it (RFC 7396).
+    enum class When : std::uint8_t { always = 0, is_new = 1, exists = 2, merged = 3 };
     std::string name;          // 1 to limits::max_setting_name_bytes
     std::string value;         // at most limits::max_profile_bytes; "" deletes the setting
     When when = When::always;  // otherwise the command is ignored

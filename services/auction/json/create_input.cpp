@@ -53,27 +53,18 @@ std::optional<AuctionRules> read_rules(const json& object, Money starting_bid, b
 
 namespace {
 
-// `ignore(name, error)` is called for an unusable value of a field that an earlier release did not
-// know, and so accepted with any value.
+// `ignore(name, error)` is called for each detail with an unusable value.
 template <class Ignore>
 CreateAuction read_create(const json& object, bool is_in_sale, const Ignore& ignore) {
     const Fields fields(object);
-    // `read` changes the create only if it does not throw.
-    const auto read_newer = [&](const char* name, const auto& read) {
-        try {
-            if (const auto field = fields.find(name)) read(*field);
-        } catch (const HTTPError& error) {
-            ignore(name, error);
-        }
-    };
     CreateAuction create;
     create.duration_seconds = read_duration_seconds(object);
-    read_newer("closes_at", [&](const Field& field) {
+    if (const auto end = fields.find("closes_at")) {
         if (fields.find("duration_seconds")) {
-            throw field.refusal("give closes_at or duration_seconds, not both");
+            throw end->refusal("give closes_at or duration_seconds, not both");
         }
-        create.closes_at_us = field.time_us();
-    });
+        create.closes_at_us = end->time_us();
+    }
     create.name = read_name(object);
     create.starting_bid = read_starting_bid(object);
     create.description = read_description(object);
@@ -83,7 +74,11 @@ CreateAuction read_create(const json& object, bool is_in_sale, const Ignore& ign
     }
     for (const LotField& row : lot_fields()) {
         if (row.group != LotField::Group::detail) continue;
-        read_newer(row.name, [&](const Field& field) { row.read(field, create); });
+        try {
+            if (const auto field = fields.find(row.name)) row.read(*field, create);
+        } catch (const HTTPError& error) {
+            ignore(row.name, error);
+        }
     }
     return create;
 }
@@ -101,16 +96,22 @@ CreateAuction read_create(const json& object) {
     return create;
 }
 
-CreateAuction read_new_auction(const json& object) {
-    return read_create(object, false, [](const char*, const HTTPError&) {});
-}
-
-std::vector<UnusableField> unusable_fields(const json& object) {
-    std::vector<UnusableField> unusable;
-    read_create(object, false, [&unusable](const char* name, const HTTPError& error) {
-        unusable.push_back({name, error.what()});
+NewAuction read_new_auction(const JSONRequest& request, const json& object) {
+    static const auto& operation = api::operation_at("POST", "/api/auctions");
+    const bool is_lenient = api::is_lenient(operation, request, &object);
+    NewAuction read;
+    read.create = read_create(object, false, [&](const char* name, const HTTPError& error) {
+        if (!is_lenient) throw error;
+        read.ignored.push_back({name, error.what()});
     });
-    return unusable;
+    for (const LotField& row : lot_fields()) {
+        if (row.group != LotField::Group::of_sale) continue;
+        const auto field = Fields(object).find(row.name);
+        if (!field || field->value == "" || field->value == 0 || field->value == false) continue;
+        if (!is_lenient) throw field->refusal(field->name + " is only for a lot of a sale");
+        read.ignored.push_back({row.name, "only a lot of a sale has it"});
+    }
+    return read;
 }
 
 // As in a create, the errors of the basic fields come first.

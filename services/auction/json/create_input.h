@@ -2,11 +2,11 @@
 
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "services/auction/book/command.h"
 #include "services/auction/rules/auction_rules.h"
+#include "services/contract/api/unknown_names.h"
 
 namespace gavel::auction {
 
@@ -21,17 +21,14 @@ std::optional<AuctionRules> read_rules(const nlohmann::json& object, Money start
 // read_rules().
 CreateAuction read_create(const nlohmann::json& object);
 
-// Reads a create request in the same way, but ignores its unusable_fields().
-CreateAuction read_new_auction(const nlohmann::json& object);
-
-struct UnusableField {
-    std::string name;
-    std::string reason;  // has no text of the request
+struct NewAuction {
+    CreateAuction create;
+    std::vector<api::Ignored> ignored;
 };
-// The fields of a create request that are newer than release 0.1 and have an unusable value. A
-// release that did not know a field accepted any value, so its programs may send one. Throws as
-// read_new_auction() does.
-std::vector<UnusableField> unusable_fields(const nlohmann::json& object);
+// Reads a request for an auction outside a sale, in which the fields of a sale's lot are unusable.
+// If the request api::is_lenient(), it ignores those, and any unusable value that only describes
+// the lot. `object` is the request's body, or the part of it that a coordinator has passed on.
+NewAuction read_new_auction(const JSONRequest& request, const nlohmann::json& object);
 
 // Reads a request to edit an auction, or such an act of a journal. Its auction_id is 0. Throws
 // HTTPError 400. Fields that cannot be changed are ignored.

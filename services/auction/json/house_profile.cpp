@@ -1,7 +1,6 @@
 #include "services/auction/json/house_profile.h"
 
 #include <algorithm>
-#include <iterator>
 #include <nlohmann/json.hpp>
 
 #include "common/base/crypto.h"
@@ -57,7 +56,7 @@ const FormattedField formatted_fields[] = {
     {"logo", [](const std::string& text) { return digest_from_hex(text).has_value(); },
      "the hash of an image"},
     {"accent", is_colour, "a colour, like #1a2b3c"}};
-// These are left out unless they are set, so that nodes of release 0.2 accept the profile.
+// Responses have these only if they are set.
 const FormattedField optional_fields[] = {
     {"time_zone", [](const std::string& text) { return !text.empty(); },
      "a time zone, like Europe/Berlin"},
@@ -89,49 +88,49 @@ const FormattedField optional_fields[] = {
     {"bic", is_bic, "a BIC of 8 or 11 capitals and digits"},
     {"iban", is_iban, "an IBAN with its length and check digits, in capitals and without blanks"}};
 
+void check_form(const nlohmann::json& object, const FormattedField& known) {
+    const auto field = Fields(object).find(known.name);
+    if (field && !(field->value.is_string() && known.is_valid(field->value.get<std::string>()))) {
+        throw field->refusal(field->name + " must be null, or " + known.form);
+    }
+}
+
+nlohmann::json stored_profile(const SettingsTable& settings) {
+    const auto found = settings.all().find(profile_setting);
+    const nlohmann::json stored =
+        try_parse_json(found == settings.all().end() ? "" : found->second.value);
+    return stored.is_object() ? stored : nlohmann::json::object();
+}
+
 }  // namespace
 
-std::string read_profile(const nlohmann::json& object) {
-    nlohmann::ordered_json profile;
+std::string read_profile_changes(const nlohmann::json& object) {
     for (const auto& [name, max_bytes] : text_fields) {
-        const nlohmann::json value = object.value(name, nlohmann::json(""));
-        profile[name] = Field{value, name}.text(max_bytes);
+        if (const auto field = Fields(object).find(name)) field->text(max_bytes);
     }
-    for (const auto& [name, is_valid, form] : formatted_fields) {
-        const auto& value = profile[name] = object.value(name, nlohmann::json());
-        const bool is_allowed =
-            value.is_null() || (value.is_string() && is_valid(value.get<std::string>()));
-        if (!is_allowed) throw invalid_field(name, std::string(name) + " must be null, or " + form);
-    }
-    for (const auto& [name, value] : object.items()) {
-        if (profile.contains(name)) continue;
-        const auto* const field =
-            std::find_if(std::begin(optional_fields), std::end(optional_fields),
-                         [&wanted = name](const auto& one) { return wanted == one.name; });
-        if (field == std::end(optional_fields))
-            throw invalid_field(name, "unknown field in the house's profile: " + name);
-        if (value.is_null()) continue;
-        if (!value.is_string() || !field->is_valid(value.get<std::string>())) {
-            throw invalid_field(name, name + " must be null, or " + field->form);
-        }
-        profile[name] = value;
-    }
-    std::string text = json_text(profile);
-    if (text.size() > limits::max_profile_bytes) {
-        throw bad_request("the texts of the house must not exceed " +
-                          std::to_string(limits::max_profile_bytes) + " bytes together");
-    }
+    for (const FormattedField& field : formatted_fields) check_form(object, field);
+    for (const FormattedField& field : optional_fields) check_form(object, field);
+    std::string text = json_text(object);
+    if (text.size() > limits::max_profile_bytes) throw profile_too_long();
     return text;
 }
 
+HTTPError profile_too_long() {
+    return bad_request("the texts of the house must not exceed " +
+                       std::to_string(limits::max_profile_bytes) + " bytes together");
+}
+
 std::string profile_in(const SettingsTable& settings) {
-    static const std::string unset = read_profile(nlohmann::json::object());
-    const auto found = settings.all().find(profile_setting);
-    return found == settings.all().end() ? unset : found->second.value;
+    nlohmann::ordered_json profile;
+    for (const TextField& field : text_fields) profile[field.name] = "";
+    for (const FormattedField& field : formatted_fields) profile[field.name] = nullptr;
+    const nlohmann::json stored = stored_profile(settings);
+    for (const auto& [name, value] : stored.items()) profile[name] = value;
+    return json_text(profile);
 }
 
 std::string profile_field(const SettingsTable& settings, const char* name) {
-    return text_member(try_parse_json(profile_in(settings)), name);
+    return text_member(stored_profile(settings), name);
 }
 
 }  // namespace gavel::auction

@@ -25,8 +25,8 @@ struct LotField {
         basic,    // read by services/contract/input.h, or by the caller
         end,      // excludes a duration
         rule,     // a member of AuctionRules
-        detail,   // outside a sale, a create ignores an unusable value
-        of_sale,  // outside a sale, a create ignores the field
+        detail,   // only describes the lot
+        of_sale,  // only a lot of a sale has it
     };
     static constexpr int last_in_edit = 100;
 

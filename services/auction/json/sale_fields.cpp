@@ -400,6 +400,17 @@ EditSale read_sale_fields(const json& object) {
     return edit;
 }
 
+// Completes the member `name` of an edit, if it is an object, from the object that is in force.
+void keep_omitted(json& edit, const char* name, const std::string& in_force) {
+    if (!edit.contains(name) || !edit[name].is_object()) return;
+    json merged = in_force.empty() ? json::object() : parse_json(in_force);
+    merged.update(edit[name]);
+    for (const auto& [member, value] : edit[name].items()) {
+        if (value.is_null()) merged.erase(member);
+    }
+    edit[name] = std::move(merged);
+}
+
 }  // namespace
 
 CreateSale read_new_sale(const json& object) {
@@ -411,8 +422,14 @@ CreateSale read_new_sale(const json& object) {
     return {std::move(details)};
 }
 
-EditSale read_sale_edit(const json& object) {
+EditSale read_sale_edit(json object, const Sale* sale) {
     if (object.empty()) throw bad_request("give at least one field of the sale");
+    if (sale != nullptr) {
+        std::string fees;
+        append_fees(fees, sale->details.fees, sale->details.currency, true);
+        keep_omitted(object, "fees", fees);
+        keep_omitted(object, "defaults", sale->details.defaults);
+    }
     return read_sale_fields(object);
 }
 

@@ -13,8 +13,9 @@ namespace gavel::auction {
 
 CreateSale read_new_sale(const nlohmann::json& object);
 
-// The caller must set sale_id, which is 0 in the result.
-EditSale read_sale_edit(const nlohmann::json& object);
+// The members of `fees` and `defaults` that the request omits keep their values in `sale`, which
+// is null if it does not exist. The caller must set sale_id, which is 0 in the result.
+EditSale read_sale_edit(nlohmann::json object, const Sale* sale);
 
 // How much of a sale a response shows. Lists leave out the long texts.
 enum class SaleExtent : std::uint8_t { in_list, whole, with_lot_ids };

@@ -86,6 +86,16 @@ std::string_view with_longest_beginning(std::string_view name,
     return best;
 }
 
+// The field of a lot that other platforms call by this name, such as `reserve` for `minPrice`; ""
+// if there is none.
+std::string_view lot_field_called(std::string_view name) {
+    const std::string word = ' ' + plain_name(name) + ' ';
+    for (const auto& [field, names] : other_names) {
+        if (names.find(word) != std::string_view::npos) return field;
+    }
+    return "";
+}
+
 }  // namespace
 
 std::string_view nearest_name(std::string_view name, std::span<const std::string_view> known) {
@@ -93,14 +103,6 @@ std::string_view nearest_name(std::string_view name, std::span<const std::string
     if (usual != known.end()) return *usual;
     const std::string_view similar = with_fewest_errors(name, known);
     return similar.empty() ? with_longest_beginning(name, known) : similar;
-}
-
-std::string_view lot_field_called(std::string_view name) {
-    const std::string word = ' ' + plain_name(name) + ' ';
-    for (const auto& [field, names] : other_names) {
-        if (names.find(word) != std::string_view::npos) return field;
-    }
-    return "";
 }
 
 }  // namespace gavel::api

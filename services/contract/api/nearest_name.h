@@ -10,8 +10,4 @@ namespace gavel::api {
 // lot.
 std::string_view nearest_name(std::string_view name, std::span<const std::string_view> known);
 
-// The field of a lot that other platforms call by this name, such as `reserve` for `minPrice`; ""
-// if there is none.
-std::string_view lot_field_called(std::string_view name);
-
 }  // namespace gavel::api

@@ -14,7 +14,6 @@ struct ObjectNames {
     // For each name, the members of its value or of the entries of its list. Null if the value is
     // not an object, or can have any names.
     std::span<const ObjectNames* const> values;
-    bool is_closed;  // its schema has `additionalProperties: false`
 };
 
 struct Operation {
@@ -24,8 +23,7 @@ struct Operation {
     const ObjectNames* body;  // null unless the body is a JSON object with known members
     // `x-foreign-request`: another party defines the names of the request, so none is checked.
     bool is_foreign;
-    // `x-ignores-unknown-fields`: a release has accepted unknown fields, so only closed objects
-    // refuse them.
+    // `x-ignores-unknown-fields`: the Python platform or the Go platform had it. See is_lenient().
     bool ignores_unknown_fields;
     bool takes_key;  // a write without `x-ignores-idempotency-key`
 };

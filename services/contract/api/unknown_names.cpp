@@ -41,10 +41,47 @@ std::string as_token(std::string path) {
     return path;
 }
 
+// The depth of the recursion is that of the operation's schema.
+bool has_deciding_field(const nlohmann::json& value, const ObjectNames& known) {
+    if (value.is_array()) {
+        return std::ranges::any_of(value, [&known](const nlohmann::json& entry) {
+            return entry.is_object() && has_deciding_field(entry, known);
+        });
+    }
+    for (std::size_t i = 0; value.is_object() && i < known.names.size(); ++i) {
+        const auto member = value.find(known.names[i]);
+        if (member == value.end() || member->is_null() || *member == false) continue;
+        if (std::ranges::count(deciding_fields(), known.names[i]) > 0) return true;
+        if (known.values[i] != nullptr && has_deciding_field(*member, *known.values[i]))
+            return true;
+    }
+    return false;
+}
+
+// A client of the Python platform may send a bearer token that is meant for its own proxy, so only
+// one in the form of a bidder's token counts.
+bool has_bidder_token(const JSONRequest& request) {
+    const std::string_view token = request.header(bidder_token_header).value_or("");
+    return std::ranges::count(token, '.') == 2 &&
+           token.find_first_not_of("0123456789abcdef.") == std::string_view::npos;
+}
+
+// Null for an empty body. The earlier platforms did not read a body that they did not need, so it
+// may be anything.
+const nlohmann::json* body_of(const Operation& operation, const JSONRequest& request) {
+    if (operation.body == nullptr || request.body().empty()) return nullptr;
+    try {
+        return &request.object();
+    } catch (const HTTPError&) {
+        if (!is_lenient(operation, request, nullptr)) throw;
+        return nullptr;
+    }
+}
+
 class NameCheck {
   public:
     NameCheck(const Operation& operation, const JSONRequest& request)
-        : operation_(operation), is_strict_(prefers_strict(request)) {}
+        : operation_(operation), request_(request) {}
 
     void check_query(std::string_view query) {
         while (!query.empty()) {
@@ -53,7 +90,7 @@ class NameCheck {
             const std::string name = percent_decode(pair.substr(0, pair.find('=')), true);
             const auto known = operation_.query;
             if (name.empty() || std::ranges::find(known, name) != known.end()) continue;
-            if (is_strict_) {
+            if (is_strict()) {
                 const std::string subject = as_token(shown_name(name));
                 throw invalid_field(name, refusal_of_name(subject, "query parameter", name, known));
             }
@@ -69,7 +106,7 @@ class NameCheck {
             if (found != known.names.end()) {
                 const auto* const inner = known.values[found - known.names.begin()];
                 if (inner != nullptr) check_value(*member, *inner, member_path(path, member.key()));
-            } else if (is_strict_ || known.is_closed || !operation_.ignores_unknown_fields) {
+            } else if (is_strict()) {
                 refuse(member.key(), path, known.names);
             } else {
                 ignore(path, member.key(), "field", known.names);
@@ -80,6 +117,11 @@ class NameCheck {
     std::vector<Ignored> take_ignored() { return std::move(ignored_); }
 
   private:
+    // Most requests have no unknown name, and a bid's body is then not parsed for this.
+    bool is_strict() const {
+        return ignored_.empty() && !is_lenient(operation_, request_, body_of(operation_, request_));
+    }
+
     [[noreturn]] static void refuse(std::string_view name, const std::string& path,
                                     std::span<const std::string_view> known) {
         if (!path.ends_with(']')) {
@@ -106,37 +148,25 @@ class NameCheck {
     }
 
     const Operation& operation_;
-    const bool is_strict_;
+    const JSONRequest& request_;
     std::vector<Ignored> ignored_;
 };
 
-// Some operations that ignore unknown fields also ignore a body that is not a JSON object.
-const nlohmann::json* object_to_check(const Operation& operation, const JSONRequest& request) {
-    try {
-        return request.body().empty() ? nullptr : &request.object();
-    } catch (const HTTPError&) {
-        if (!operation.ignores_unknown_fields) throw;
-        return nullptr;
-    }
-}
-
-// Also removes the same warning about a member of an inner object, in which the Go dialect has a
-// lot. Each entry ends with the separator.
-void remove_entry(std::string& entries, const std::string& entry) {
-    const auto found = entries.find(entry);
-    if (found == std::string::npos) return;
-    const auto begin = found == 0 ? 0 : entries.rfind(' ', found - 1) + 1;  // npos + 1 is 0
-    if (begin == found || entries[found - 1] == '.') {
-        entries.erase(begin, found - begin + entry.size());
-    }
-}
-
-bool has_closed_object(const ObjectNames* object) {
-    return object != nullptr &&
-           (object->is_closed || std::ranges::any_of(object->values, has_closed_object));
-}
-
 }  // namespace
+
+std::span<const std::string_view> deciding_fields() {
+    static constexpr std::string_view names[] = {
+        "format",     "increments", "proxy", "reserve",     "buy_now_price", "buy_now_policy",
+        "soft_close", "opens_at",   "dutch", "retractions", "sale_id",       "max_amount"};
+    return names;
+}
+
+bool is_lenient(const Operation& operation, const JSONRequest& request,
+                const nlohmann::json* body) {
+    return operation.ignores_unknown_fields && !request.caller().has_credential() &&
+           !has_bidder_token(request) && !prefers(request.headers(), "handling", "strict") &&
+           (body == nullptr || !has_deciding_field(*body, *operation.body));
+}
 
 std::vector<Ignored> check_names(const Operation& operation, const JSONRequest& request,
                                  Checked checked) {
@@ -144,22 +174,13 @@ std::vector<Ignored> check_names(const Operation& operation, const JSONRequest& 
     const bool checks_body = checked != Checked::query && operation.body != nullptr;
     if (operation.is_foreign || (mark == std::string::npos && !checks_body)) return {};
     NameCheck check(operation, request);
-    if (const auto* const object = checks_body ? object_to_check(operation, request) : nullptr) {
+    if (const auto* const object = checks_body ? body_of(operation, request) : nullptr) {
         check.check_object(*object, *operation.body, "");
     }
     if (mark != std::string::npos) {
         check.check_query(std::string_view(request.target()).substr(mark + 1));
     }
     return check.take_ignored();
-}
-
-bool refuses_fields(const Operation& operation) {
-    if (operation.is_foreign || operation.body == nullptr) return false;
-    return !operation.ignores_unknown_fields || has_closed_object(operation.body);
-}
-
-bool prefers_strict(const JSONRequest& request) {
-    return prefers(request.headers(), "handling", "strict");
 }
 
 HTTPError unknown_field(std::string_view name, std::string_view object_path,
@@ -169,20 +190,16 @@ HTTPError unknown_field(std::string_view name, std::string_view object_path,
 }
 
 void add_warnings(Headers& headers, std::span<const Ignored> ignored) {
-    const std::string earlier(headers.find(warning_header).value_or(""));
-    std::string rest = earlier.empty() ? "" : earlier + std::string(warning_separator);
-    std::string added;
+    // Each entry follows a separator.
+    std::string entries(headers.find(warning_header).value_or(""));
+    if (!entries.empty()) entries.insert(0, warning_separator);
     for (const Ignored& one : ignored) {
         const std::string entry =
-            as_token(one.path) + " is ignored: " + one.advice + std::string(warning_separator);
-        remove_entry(rest, entry);
-        // The route's own warning, such as that about a reserve, must not be crowded out.
-        if (added.size() + entry.size() + rest.size() <= max_warning_bytes) added += entry;
+            std::string(warning_separator) + as_token(one.path) + " is ignored: " + one.advice;
+        const bool is_new = entries.find(entry) == std::string::npos;
+        if (is_new && entries.size() + entry.size() <= max_warning_bytes) entries += entry;
     }
-    if (added.empty()) return;
-    added += rest;
-    added.resize(added.size() - warning_separator.size());
-    headers.set(warning_header, added);
+    if (!entries.empty()) headers.set(warning_header, entries.substr(warning_separator.size()));
 }
 
 void with_warnings(std::vector<Ignored> ignored, const Responder& respond,

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/http/client/forwarding.h"
 #include "common/http/json_request.h"
 #include "common/http/response.h"
 #include "services/contract/api/operation.h"
@@ -16,7 +17,7 @@
 
 namespace gavel::api {
 
-inline constexpr const char* warning_header = "Gavel-Warning";
+using gavel::warning_header;
 
 // A part of a request that has no effect.
 struct Ignored {
@@ -26,23 +27,26 @@ struct Ignored {
 
 enum class Checked : std::uint8_t { query_and_body, query, body };
 
-// Returns the first few unknown names that the operation ignores. Throws HTTPError 400 for a name
-// that it refuses, and for any unknown name if the client prefers strict handling.
+// The fields that decide a price or a winner, and that neither earlier platform had.
+std::span<const std::string_view> deciding_fields();
+
+// True if the request may come from a client of the Python platform or of the Go platform, which
+// ignored what they did not know. That is so if such a platform had the operation, and the request
+// has no credential, none of the deciding_fields(), and no `Prefer: handling=strict` (RFC 7240).
+// `body` is the operation's body, which the request may carry inside its own.
+bool is_lenient(const Operation& operation, const JSONRequest& request, const nlohmann::json* body);
+
+// Throws HTTPError 400 for an unknown name. If the request is_lenient(), returns the first few
+// instead.
 std::vector<Ignored> check_names(const Operation& operation, const JSONRequest& request,
                                  Checked checked = Checked::query_and_body);
-
-// True if the operation refuses unknown fields in some part of its body.
-bool refuses_fields(const Operation& operation);
-
-// The client wants a refusal instead of a warning (RFC 7240, section 4.4).
-bool prefers_strict(const JSONRequest& request);
 
 // The refusal of a member of the object at `object_path`. `of_object` follows the member's name in
 // the message, as in " of fees".
 HTTPError unknown_field(std::string_view name, std::string_view object_path,
                         std::string_view of_object, std::span<const std::string_view> known);
 
-// Puts the entries before those that warning_header already has, and keeps the header short.
+// Adds the entries that warning_header does not have yet, and keeps the header short.
 void add_warnings(Headers& headers, std::span<const Ignored> ignored);
 
 // Calls `work` with a responder that adds these warnings. `work` may throw HTTPError.

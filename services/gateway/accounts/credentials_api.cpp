@@ -118,7 +118,7 @@ void CredentialsAPI::check_link(const JSONRequest& request, const Responder& res
     const json link = request.object().value("link", json());
     if (!link.is_string()) throw invalid_field("link", "link is required");
     const json hashed{{"link", sha256_text(secret_in(link.get<std::string>()))},
-                      {"with_name", request.object().value("with_name", json()) == true}};
+                      {"with_name", read_optional_flag(request.object(), "with_name")}};
     ServiceRequest asked = by_house("POST", "/links/check", json_text(hashed));
     asked.idempotent = true;
     pass_on(parts_.auctions, auction_service_name, std::move(asked), respond);

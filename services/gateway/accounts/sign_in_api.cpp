@@ -32,7 +32,7 @@ Response redirection(const std::string& url) {
 // The language for mails: that of the page, or else the browser's first one that mails have.
 std::string language_of(const JSONRequest& request) {
     const bool has_body = !is_read(request.method());
-    const std::string named = has_body ? text_member(request.object(), "language") : "";
+    const std::string named = has_body ? read_optional_text(request.object(), "language") : "";
     std::string language = mail_texts().language_for(named);
     if (!language.empty()) return language;
     return mail_texts().preferred_language(request.header("Accept-Language").value_or(""));
@@ -89,8 +89,8 @@ Task<Response> SignInAPI::sign_in(const JSONRequest& request) {
     const JSONRequest by_nobody = from_nobody(request);
     // Read before the link is used up.
     Guest guest{new_secret(parts_.host)};
-    if (!text_member(object, "name").empty()) guest.name = read_account_name(object);
-    guest.keeps_name = object.value("keep_name", json()) == true;
+    if (!read_optional_text(object, "name").empty()) guest.name = read_account_name(object);
+    guest.keeps_name = read_optional_flag(object, "keep_name");
     if (const auto passkey = object.find("passkey"); passkey != object.end()) {
         return prove(by_nobody, {{"passkey", *passkey}}, guest);
     }
@@ -120,7 +120,7 @@ Task<Response> SignInAPI::sign_in(const JSONRequest& request) {
 
 Task<Response> SignInAPI::mail_link(JSONRequest request, std::optional<AccountNumber> account) {
     json link{{"email", text_member(request.object(), "email")},
-              {"auction_id", text_member(request.object(), "auction_id")},
+              {"auction_id", read_optional_text(request.object(), "auction_id")},
               {"client", request.client()},
               {"language", language_of(request)},
               {"region", reader_region(request)}};

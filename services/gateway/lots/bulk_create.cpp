@@ -135,8 +135,10 @@ Task<Response> create_auctions(Scheduler& loop, WritePath& writes, const JSONReq
     limited.set_trace(request.trace());
     if (!request.is_from_service()) limited.reuse(request.long_body());
     static const auto& operation = api::operation_at("POST", "/api/auctions/bulk");
-    auto ignored = api::check_names(operation, limited, api::Checked::body);
-    return with_warnings(std::move(ignored), BulkCreate::run(&loop, &writes, std::move(limited)));
+    api::check_names(operation, limited, api::Checked::body);
+    // Each lot goes to a route of the Python platform, which would be lenient without a credential.
+    limited.headers().add("Prefer", "handling=strict");
+    return BulkCreate::run(&loop, &writes, std::move(limited));
 }
 
 }  // namespace gavel::gateway

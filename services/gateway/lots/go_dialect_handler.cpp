@@ -8,6 +8,7 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/json_request.h"
 #include "common/http/piece_stream.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/gateway/lots/go_history.h"
@@ -115,8 +116,9 @@ WritePath::Callback with_translation(const Responder& respond) {
         try {
             Response translated = translate_write(answer);
             name_account(answer.headers, translated.headers);
-            if (const auto replayed = answer.headers.find(replayed_header)) {
-                translated.headers.set(replayed_header, *replayed);
+            for (const char* name : {replayed_header, warning_header}) {
+                if (const auto value = answer.headers.find(name))
+                    translated.headers.set(name, *value);
             }
             respond(std::move(translated));
         } catch (const json::exception&) {
@@ -127,7 +129,7 @@ WritePath::Callback with_translation(const Responder& respond) {
 
 // This dialect has no list of bids, so the services need not send it.
 JSONRequest request_without_bids(JSONRequest request) {
-    request.headers().set("Prefer", "return=minimal");
+    request.headers().add("Prefer", "return=minimal");
     return request;
 }
 
@@ -166,7 +168,13 @@ void GoDialectHandler::create(const JSONRequest& request, const Responder& respo
     if (!is_positive(auction, "starting_bid")) throw bad_request("starting bid must be positive");
     const auto duration = auction.find("duration_seconds");
     if (duration == auction.end() || !duration->is_number() || *duration <= 0) {
-        auction["duration_seconds"] = default_duration_seconds;
+        auction.erase("duration_seconds");
+        if (!Fields(auction).find("closes_at"))
+            auction["duration_seconds"] = default_duration_seconds;
+    }
+    // A client of this dialect has one type for the auction that it sends and the one it receives.
+    for (const char* result : {"id", "current_bid", "highest_bidder", "status", "closing_time"}) {
+        auction.erase(result);
     }
     writes_.create(request_without_bids(request), auction,
                    translated(request, Audit::When::refused, respond));

@@ -4,6 +4,7 @@
 
 #include "common/base/crypto.h"
 #include "common/http/client/forwarding.h"
+#include "common/http/invalid_field.h"
 #include "services/contract/limits.h"
 #include "services/gateway/lots/jpeg_copy.h"
 
@@ -60,7 +61,9 @@ Task<Response> ImagesAPI::remove(JSONRequest request) {
 
 void ImagesAPI::read(const JSONRequest& request, const Responder& respond) {
     const std::string hash = hash_in_path(request);
-    const Reader reader{respond, request.query("format") == "jpeg"};
+    const auto format = request.query("format");
+    if (format && *format != "jpeg") throw invalid_field("format", "format must be jpeg");
+    const Reader reader{respond, format.has_value()};
     ++requests_;
     const auto known = by_hash_.find(hash);
     if (known != by_hash_.end()) {

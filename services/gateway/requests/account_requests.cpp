@@ -39,6 +39,11 @@ bool read_optional_flag(const json& object, const char* name) {
     return object.contains(name) && Field{object[name], name}.flag();
 }
 
+std::string read_optional_text(const json& object, const char* name) {
+    const auto field = Fields(object).find(name);
+    return field ? field->text() : "";
+}
+
 json members(const json& object, std::initializer_list<const char*> names) {
     json result = json::object();
     for (const char* name : names) {

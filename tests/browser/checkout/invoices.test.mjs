@@ -200,14 +200,13 @@ scenario('a guest sees the cost before bidding, and then the invoice', async (da
   await expectText(balance(dashboard), '€1,576.33');
   // A sale with a premium asks for donations only in a house that issues gift receipts.
   await expectCount(page.getByRole('button', { name: 'Add a donation' }), 0);
-  const profile = await operator.request('GET', '/api/house');
-  await operator.request('PUT', '/api/house', { ...profile, gift_receipt_text: 'Thank you.' });
+  await operator.request('PUT', '/api/house', { gift_receipt_text: 'Thank you.' });
   await page.reload();
   await visit(dashboard, '#/mine/purchases');
   await press(page, 'Add a donation');
   await page.keyboard.type('25');
   await finish(dashboard, 'Add a donation');
-  await operator.request('PUT', '/api/house', profile);
+  await operator.request('PUT', '/api/house', { gift_receipt_text: null });
   await press(page, 'Postal address');
   await page.keyboard.type('2 High Street\n<b>Valeton</b>');
   await finish(dashboard, 'Save');

@@ -172,11 +172,13 @@ scenario('the form of the house keeps what it does not change', async (dashboard
 
   // Another operator chooses a zone that browsers do not list.
   await dashboard.go('#/auctions');
-  await operator.request('PUT', '/api/house', { time_zone: 'Etc/GMT+3', bidder_names: 'hidden' });
+  await operator.request('PUT', '/api/house', { time_zone: 'Etc/GMT+3', language: null });
   await dashboard.go('#/operators/house');
   await page.getByRole('textbox', { name: 'Name', exact: true }).fill('Barn');
+  // She changes another field while this form is open.
+  await operator.request('PUT', '/api/house', { staff_sign_in: null });
   await save(['Barn', 'Etc/GMT+3', undefined, 'hidden', undefined]);
-  await operator.request('PUT', '/api/house', {});
+  await operator.request('PUT', '/api/house', { name: null, time_zone: null, bidder_names: null });
 }, { contextOptions: { timezoneId: 'Europe/Vienna' } });
 
 // ---- Access ----------------------------------------------------------------------

@@ -21,7 +21,10 @@ async function prepare(room, { otto }) {
   const { texts, sale } = room;
   await otto.fill({ gift_receipt_text: 'Charity 4711.', payment_link: 'https://a.example/{sum}' });
   await otto.press(texts.account.save);
-  await otto.shows('main', texts.account.saved, texts.fees.unknownPlaceholders({ names: '{sum}' }));
+  await otto.shows('main', texts.fees.unknownPlaceholders({ names: '{sum}' }));
+  await otto.fill({ payment_link: 'https://a.example/{amount}' });
+  await otto.press(texts.account.save);
+  await otto.shows('main', texts.account.saved);
   await otto.inspect('house');
   await otto.go(`#/sell?sale=${sale.id}`);
   await otto.part('.lot-editor').waitFor();

@@ -6,19 +6,22 @@ An operation that lacks one of these properties must state its reason in the doc
 from __future__ import annotations
 
 import copy
-import json
-import lzma
 import unittest
 import uuid
 from typing import Callable, Iterator
 
-from harness.gavel_process import ROOT
 from harness.http_client import Answer
 from harness.sse import StreamReader
 from harness.waiting import wait_for
 from test_openapi import Walk
 
 STRICT = {"Prefer": "handling=strict"}
+LENIENT = {
+    ("GET", "/api/auctions"), ("GET", "/api/history"), ("GET", "/api/updates/stream"),
+    ("POST", "/api/auctions"), ("POST", "/api/auctions/{auction_id}/bid"),
+    ("POST", "/api/auctions/{auction_id}/bids/bulk"), ("POST", "/api/auctions/{auction_id}/close"),
+    ("POST", "/auction.AuctionGateway/Execute"), ("POST", "/auction.AuctionGateway/GetHistory"),
+}
 SECRETS = ("link", "token", "secret")
 UNKNOWN = "unheard_of"  # for a place that knows no names
 # Background work can coincide with a request, but not with each of these attempts.
@@ -60,12 +63,9 @@ class Properties(Walk):
         self.probed: set[tuple[Route, str]] = set()  # with the path of an object in the body
         self.repeated: set[Route] = set()
 
-    def test_only_operations_of_release_0_5_may_ignore_unknown_fields(self) -> None:
-        with lzma.open(ROOT / "tests/releases/0.5/openapi.json.xz") as file:
-            older = json.load(file)["paths"]
-        self.assertEqual([(method, path) for (method, path), one in self.api.operations.items()
-                          if "x-ignores-unknown-fields" in one
-                          and method.lower() not in older.get(path, {})], [])
+    def test_only_operations_of_the_earlier_platforms_may_ignore_unknown_fields(self) -> None:
+        self.assertEqual({route for route, one in self.api.operations.items()
+                          if "x-ignores-unknown-fields" in one}, LENIENT)
 
     def test_each_exception_states_a_reason(self) -> None:
         for route, operation in self.api.operations.items():
@@ -100,33 +100,25 @@ class Properties(Walk):
             self.assert_warned(stream.headers, name, nearest)
 
     def send(self, route: Route, target: str, body: object, headers: dict[str, str]) -> Answer:
-        """Sends a request of the walk, preceded by its misspellings and followed by its repetition.
-        The first request of an operation itself has the misspellings that only cause a warning."""
+        """Sends a request of the walk, after its misspellings and before its repetition."""
         def ask(target: str, body: object, **more: str) -> Answer:
             return self.ask(route[0], target, body, **headers, **more)
 
         operation = self.api.operations[route]
         is_first = route not in self.called
         self.called.add(route)
-        ignored = []
         if "x-foreign-request" not in operation:
+            is_anonymous = not {"Authorization", "Cookie"} & set(headers)
+            wish = STRICT if route in LENIENT and is_anonymous else {}
             with self.subTest("unknown names", route=route):
-                self.probe_body(route, body, lambda wrong, **more: ask(target, wrong, **more))
+                self.probe_body(route, body, lambda wrong: ask(target, wrong, **wish))
                 if is_first:
                     name, nearest = misspelling(self.query_names(operation))
-                    target = with_parameter(target, name)
-                    self.assert_refused(lambda: ask(target, body, **STRICT), name, nearest)
-                    ignored.append((name, nearest))
-            for path, _, forms in self.objects_of(route, body) if is_first else ():
-                if path == "" and not self.refuses(route, forms):
-                    ignored.append(misspelling(self.field_names(forms)))
-                    body = {**(body or {}), ignored[-1][0]: 1}
+                    self.assert_refused(lambda: ask(with_parameter(target, name), body, **wish),
+                                        name, nearest)
 
         key = {"Idempotency-Key": str(uuid.uuid4())} if self.takes_key(route) else {}
         answer = ask(target, body, **key)
-        for name, nearest in ignored:
-            with self.subTest("warning", route=route):
-                self.assert_warned(answer.headers, name, nearest)
         # The Go dialect also reads and refuses with POST and status 200.
         is_write = not route[1].startswith("/auction.") or "auction" in answer.json
         if key and answer.status < 400 and is_write:
@@ -135,7 +127,7 @@ class Properties(Walk):
                 self.assert_replayed(route, answer, lambda: ask(target, body, **key))
         return answer
 
-    def probe_body(self, route: Route, body: object, ask: Callable[..., Answer]) -> None:
+    def probe_body(self, route: Route, body: object, ask: Callable[[object], Answer]) -> None:
         """Adds a misspelt field to each object of the body, once for each place of an operation."""
         for position, (path, _, forms) in enumerate(self.objects_of(route, body)):
             if (route, path) in self.probed:
@@ -144,9 +136,7 @@ class Properties(Walk):
             name, nearest = misspelling(self.field_names(forms))
             wrong = copy.deepcopy(body or {})
             list(self.objects_of(route, wrong))[position][1][name] = 1
-            self.assert_refused(lambda: ask(wrong, **STRICT), path + name, nearest)
-            if self.refuses(route, forms):
-                self.assert_refused(lambda: ask(wrong), path + name, nearest)
+            self.assert_refused(lambda: ask(wrong), path + name, nearest)
 
     def objects_of(self, route: Route, body: object) -> Iterator[tuple[str, dict, list[dict]]]:
         """The objects of a write's body, each with the prefix of its `param` and its schemas."""
@@ -187,10 +177,6 @@ class Properties(Walk):
     def query_names(self, operation: dict) -> list[str]:
         parameters = map(self.api.resolve, operation.get("parameters", []))
         return [one["name"] for one in parameters if one["in"] == "query"]
-
-    def refuses(self, route: Route, forms: list[dict]) -> bool:
-        return ("x-ignores-unknown-fields" not in self.api.operations[route] or
-                all(form.get("additionalProperties") is False for form in forms))
 
     def takes_key(self, route: Route) -> bool:
         return route[0] != "GET" and "x-ignores-idempotency-key" not in self.api.operations[route]

@@ -9,7 +9,7 @@ from urllib.parse import quote
 
 from harness.accounts import Person, people
 from harness.fake_stripe import start_fake_stripe
-from harness.gavel_process import CLUSTER, OPERATOR, free_port
+from harness.gavel_process import OPERATOR, free_port
 from harness.http_client import Answer
 from harness.invoices import InvoicesTest
 from harness.openapi import ACCEPT, Description
@@ -31,6 +31,10 @@ BODIES = {
 }
 # A browser makes these objects, so an error names them as a whole.
 OPAQUE = ("passkey", "keys")
+# The response refuses these entries one by one. Gavel does not read a browser's `expirationTime`.
+NOT_REFUSED = r"/api/accounts accounts\[0\]\.\w+|/api/me/push expirationTime"
+# At the auction service, these paths take other bodies than at the gateway, or do not exist.
+OTHER_BODIES = r"/api/accounts(/\{account\})?$|/api/images$|/api/setup|/auction\."
 # Valid values for the required members of nested objects, by name.
 SIBLINGS = {"amount": 5, "percent": 5, "step": 1, "floor": 1, "interval_seconds": 5, "name": "Ann",
             "window_seconds": 5, "extension_seconds": 5, "starting_bid": 5, "bidder": "#1",
@@ -111,6 +115,8 @@ class FieldErrors(Calls):
             valid = BODIES.get(f"{method} {path}", example)
             for field, body in wrong_values(api, content["schema"], valid):
                 answer = self.send(method, target, body, operator.headers)
+                if answer.status < 400 and not re.fullmatch(NOT_REFUSED, f"{path} {field}"):
+                    misnamed.append(f"{method} {path}: {field} is accepted")
                 if answer.status != 400:
                     continue
                 refused += 1
@@ -123,13 +129,13 @@ class FieldErrors(Calls):
 
     def test_the_auction_service_refuses_unknown_fields_without_a_gateway_too(self) -> None:
         for (method, path), operation in Description(self.gavel).operations.items():
-            is_lenient = {"x-ignores-unknown-fields", "x-foreign-request"} & set(operation)
-            ends_in_gateway = path == "/api/setup" or (method, path) == ("PATCH", "/api/accounts")
-            if method == "GET" or is_lenient or ends_in_gateway:
+            if method == "GET" or "x-foreign-request" in operation or re.match(OTHER_BODIES, path):
                 continue
             target = re.sub(r"\{\w+\}", "1", path).removeprefix("/api")
             with self.subTest(f"{method} {target}"):
-                answer = self.gavel.call(method, target, {"zebra": 1}, CLUSTER, "auction_service")
+                answer = self.gavel.call(method, target, {"zebra": 1}, OPERATOR, "auction_service")
+                if answer.headers.get("gavel-error") == "not_found" or answer.status == 405:
+                    continue  # the route ends in the gateway, or at another service
                 self.assertEqual((answer.status, answer.headers.get("gavel-param")), (400, "zebra"))
 
     def test_a_later_entry_of_a_list_is_named_by_its_position(self) -> None:
@@ -159,16 +165,35 @@ class FieldErrors(Calls):
     def test_a_misspelt_field_is_named_although_a_required_one_is_missing(self) -> None:
         [ann] = people(self.gavel, 1)
         path = f"/accounts/{ann.number}"
-        warned = self.send("PATCH", path, {"limt": 5})
-        self.assertEqual((warned.status, warned.headers["gavel-warning"]),
-                         (400, "limt is ignored: use limit"))
-        strict = self.send("PATCH", path, {"limt": 5}, {**OPERATOR, "Prefer": "handling=strict"})
+        strict = self.send("PATCH", path, {"limt": 5})
         self.assertEqual((strict.status, strict.json["param"]), (400, "limt"))
 
     def test_a_query_parameter_is_named(self) -> None:
         for path, name in (("/auctions", "limit"), ("/auctions", "status"), ("/history", "shape"),
                            ("/accounts", "numbers"), ("/audit", "account")):
             self.assert_names(name, "GET", f"{path}?{name}=x")
+
+    def test_an_unusable_value_of_a_query_parameter_is_refused(self) -> None:
+        api = Description(self.gavel)
+        [guest] = people(self.gavel, 1)
+        [operator] = people(self.gavel, 1, "operator")
+        sale = self.sale()
+        ids = {"sale_id": sale, "account": guest.number, "auction_id": self.open_lot(sale)}
+        accepted = []
+        for (method, path), operation in api.operations.items():
+            if method != "GET" or "x-foreign-request" in operation:
+                continue
+            target = re.sub(r"\{(\w+)\}", lambda name: str(ids.get(name[1], 1)), path)
+            for one in map(api.resolve, operation.get("parameters", [])):
+                schema = api.resolve(one["schema"])
+                is_text = "enum" not in schema and schema.get("type") not in ("integer", "number")
+                # The leader answers some reads, and needs no index to be current.
+                if one["in"] != "query" or is_text or one["name"] == "min_index":
+                    continue
+                if self.gavel.call("HEAD", f"{target}?{one['name']}=x", None,
+                                   operator.headers).status < 400:
+                    accepted.append(f"{path}?{one['name']}")
+        self.assertFalse(accepted, "\n".join(accepted))
 
     def test_a_plain_error_names_its_field_only_in_the_header(self) -> None:
         answer = self.gavel.call("POST", "/api/auctions", {"starting_bid": 5})

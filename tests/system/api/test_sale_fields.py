@@ -96,6 +96,22 @@ class SaleFields(SystemTest):
         self.gavel.restart()
         self.assertEqual(self.read(path), before)
 
+    def test_an_edit_keeps_the_fees_and_defaults_that_it_omits(self) -> None:
+        commission = [{"below": 100, "percent": 10}, {"percent": 5}]
+        sale = self.write("POST", "/api/sales", "sale", {
+            "name": "Gala", "currency": "EUR", "defaults": {"increments": 5, "proxy": True},
+            "fees": {"premium": [{"percent": 20}], "commission": commission}})
+
+        def edited(**fields: object) -> tuple[dict, dict]:
+            after = self.write("PATCH", f"/api/sales/{sale['id']}", "sale", fields)
+            return after["fees"], after["defaults"]
+
+        self.assertEqual(edited(fees={"lot_fee": 2}, defaults={"increments": 10}),
+                         ({**sale["fees"], "lot_fee": 2}, {"increments": 10, "proxy": True}))
+        self.assertEqual(edited(fees={"premium": None}, defaults={"proxy": None}),
+                         ({"commission": commission, "lot_fee": 2}, {"increments": 10}))
+        self.assertEqual(edited(fees=None, defaults=None), ({}, {}))
+
     def test_of_two_unusable_fields_the_same_one_is_refused_as_in_earlier_releases(self) -> None:
         for first, second in (("terms", "fees"), ("description", "cover"), ("goal", "rehearsal")):
             answer = self.gavel.call("POST", "/api/sales", {

@@ -54,7 +54,8 @@ class Documents(InvoicesTest):
         self.assert_has(second, sale_name="Fair", tax_number=None, exemption="Small business")
 
     def test_issuing_warns_of_missing_details(self) -> None:
-        self.ask("PUT", "/house", {"name": "Riverside", "address": " "})
+        self.ask("PUT", "/house", {"name": "Riverside", "address": " ", "tax_number": None,
+                                   "tax_exemption": None})
         answer = self.gavel.call("POST", f"/api/sales/{self.gala}/invoices/issue", {}, OPERATOR)
         self.assertEqual(answer.headers.get("gavel-warning"),
                          "house_address is missing; house_tax_number is missing")

@@ -264,7 +264,7 @@ class Providers(InvoicesTest):
 
     def test_a_transfer_code_needs_a_sepa_account_and_outside_the_eea_its_bic(self) -> None:
         def lines(**house: str) -> list[str]:
-            self.ask("PUT", "/house", {"name": "Riverside", **house})
+            self.ask("PUT", "/house", {"name": "Riverside", "iban": None, "bic": None, **house})
             return self.codes(self.anns).get("epc", "").split("\n")[4:7]
 
         for iban, bic in (("CH9300762011623852957", "UBSWCHZH80A"),
@@ -328,13 +328,11 @@ class Providers(InvoicesTest):
         wait_for(lambda: len(others.messages) >= 2, 10, "the later wins")
         self.assertEqual({name for name, _ in others.events()}, {"auction.won"})
 
-    def test_an_unknown_placeholder_gets_a_warning(self) -> None:
-        [operator] = people(self.gavel, 1, "operator")
-        warnings = [self.gavel.call("PUT", "/api/house", {"payment_link": link},
-                                    operator.headers).headers.get("gavel-warning")
-                    for link in (LINK, LINK + "&s={summ}")]
-        self.assertIsNone(warnings[0])
-        self.assertIn("{summ}", warnings[1])
+    def test_an_unknown_placeholder_is_refused(self) -> None:
+        self.ask("PUT", "/house", {"payment_link": LINK})
+        refusal = self.ask("PUT", "/house", {"payment_link": LINK + "&s={summ}"}, 400)
+        self.assertIn("{summ}", refusal["error"])
+        self.assertEqual(self.ask("GET", "/house")["payment_link"], LINK)
 
     def test_an_invoice_is_paid_whenever_its_positive_balance_ends(self) -> None:
         receiver = self.receiver(kinds=["invoice_paid"])

@@ -70,7 +70,7 @@ class HouseTest(SystemTest):
 
     def set_profile(self, **fields):
         self.ask(HOUSE, "PUT", "/house", fields)
-        self.addCleanup(self.ask, HOUSE, "PUT", "/house", {})
+        self.addCleanup(self.ask, HOUSE, "PUT", "/house", dict.fromkeys(fields))
 
 
 class TakingAccessBack(HouseTest):

@@ -6,6 +6,7 @@ from __future__ import annotations
 import csv
 import io
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from harness.accounts import ACCOUNTS, cards, change, people, sign_in
 from harness.command import verified
@@ -99,7 +100,7 @@ class Lots(SystemTest):
                 self.assertEqual(self.edit(gavel, lamp, changes, status=400).json["error"], reason)
         both = gavel.call("POST", "/api/auctions", {"name": "Lamp", "starting_bid": 5,
                                                     "duration_seconds": 60, "closes_at": 8e9})
-        self.assertEqual(both.json["auction"]["duration_seconds"], 60)
+        self.assert_answer(both, 400, {"error": "give closes_at or duration_seconds, not both"})
 
     def test_estimates_and_donor_survive_an_edit_and_a_restart(self):
         gavel = self.platform()
@@ -243,6 +244,32 @@ class House(SystemTest):
                 self.assertEqual(gavel.call("PUT", "/api/house", wrong, OPERATOR).status, 400)
         gavel.restart()
         self.assert_answer(gavel.call("GET", "/api/house"), 200, house)
+
+    def test_a_change_of_the_house_keeps_omitted_fields_and_null_clears_one(self) -> None:
+        gavel = self.platform()
+
+        def change(fields: dict, **headers: str) -> dict:
+            answer = gavel.call("PUT", "/api/house", fields, {**OPERATOR, **headers})
+            self.assert_answer(answer, 200)
+            return answer.json
+
+        first = change({"bidder_names": "hidden", "staff_sign_in": "passkey", "terms": "Pay.",
+                        "iban": "DE02120300000000202051"})
+        key = {"Idempotency-Key": "rename"}
+        self.assertEqual(change({"name": "Hall"}, **key), {**first, "name": "Hall"})
+        cleared = change({"iban": None, "terms": None, "name": "Barn"})
+        self.assertEqual((cleared["terms"], "iban" in cleared, cleared["bidder_names"]),
+                         ("", False, "hidden"))
+        self.assertEqual(change({"name": "Hall"}, **key), cleared, "a repetition has no effect")
+
+    def test_changes_of_the_house_at_the_same_time_are_all_kept(self) -> None:
+        gavel = self.platform()
+        names = ("name", "terms", "payment", "opening_hours", "contact", "legal_notice", "address")
+        with ThreadPoolExecutor(len(names)) as pool:
+            list(pool.map(lambda name: gavel.call("PUT", "/api/house", {name: "x"}, OPERATOR),
+                          names))
+        house = gavel.call("GET", "/api/house").json
+        self.assertEqual([name for name in names if house.get(name) != "x"], [])
 
 
 if __name__ == "__main__":

@@ -8,7 +8,7 @@ import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/staff_texts.js';
 
-const UNKNOWN_PLACEHOLDER = /\{(?!(?:amount|cents|currency|reference)\})[^{}]*\}/g;
+const UNKNOWN_PLACEHOLDER = /\{(?!(?:amount|cents|currency|reference)\})[^{}]*\}?/g;
 const BIC = /^[A-Z\d]{4}[A-Z]{2}[A-Z\d]{2}([A-Z\d]{3})?$/;
 
 export class HouseBilling {
@@ -51,22 +51,14 @@ export class HouseBilling {
   }
 
   /**
-   * The members of the profile that are set.
-   * @returns {Record<string, string>}
+   * Null for an empty field.
+   * @returns {Record<string, string | null>}
    */
   get values() {
-    return Object.fromEntries(Object.entries(this.#fields).map(([name, { value }]) => (
-      [name, ['iban', 'bic'].includes(name) ? value.replace(/\s/g, '').toUpperCase() : value.trim()]
-    )).filter(([, value]) => value !== ''));
-  }
-
-  /**
-   * A warning about unknown placeholders in the payment link, or ''. They do not prevent saving,
-   * since a provider's link may need braces of its own.
-   */
-  get warning() {
-    const unknown = this.#fields.payment_link.value.match(UNKNOWN_PLACEHOLDER);
-    return unknown === null ? '' : texts.fees.unknownPlaceholders({ names: unknown.join(', ') });
+    return Object.fromEntries(Object.entries(this.#fields).map(([name, { value }]) => {
+      const isCode = ['iban', 'bic'].includes(name);
+      return [name, (isCode ? value.replace(/\s/g, '').toUpperCase() : value.trim()) || null];
+    }));
   }
 
   /** Returns false after showing the problems. */
@@ -80,11 +72,17 @@ export class HouseBilling {
       fields.bic.showProblem(!bic || BIC.test(bic) ? null : texts.fees.bicWanted),
       checkLength(fields.account_holder, INVOICE_TEXT_BYTES),
       checkLength(fields.tax_exemption, INVOICE_TEXT_BYTES),
-      fields.payment_link.showProblem(!link || /^https:\/\/[!-~]+$/.test(link)
-        ? null : texts.fees.linkWanted),
+      fields.payment_link.showProblem(link ? problemOfLink(link) : null),
       checkLength(fields.gift_receipt_text, RECEIPT_TEXT_BYTES),
     ].every(Boolean);
   }
+}
+
+/** @param {string} link */
+function problemOfLink(link) {
+  if (!/^https:\/\/[!-~]+$/.test(link)) return texts.fees.linkWanted;
+  const unknown = link.match(UNKNOWN_PLACEHOLDER);
+  return unknown === null ? null : texts.fees.unknownPlaceholders({ names: unknown.join(', ') });
 }
 
 /**

@@ -18,8 +18,6 @@ export class HouseChoices {
       select('staff_sign_in', { any: texts.room.anyWay, passkey: texts.room.withPasskey }),
       texts.room.staffSignInHint),
   ];
-  /** @type {Record<string, string | null>} */
-  #profile = {};
 
   zone = this.#fields[0].root;
   /** @type {HTMLElement[]} */
@@ -27,11 +25,8 @@ export class HouseChoices {
 
   /** @param {Record<string, string | null>} profile */
   show(profile) {
-    this.#profile = profile;
-    /** @type {Record<string, string>} for a new house, which has no name yet */
-    const proposed = profile.name ? {} : { time_zone: ownZone() };
     for (const { control } of this.#fields) {
-      const value = profile[control.name] ?? proposed[control.name] ?? control.options[0].value;
+      const value = profile[control.name] ?? control.options[0].value;
       control.value = value;
       // Servers know time zones under more names than browsers do.
       if (control.value !== value) control.append(new Option(value, value, false, true));
@@ -39,13 +34,16 @@ export class HouseChoices {
   }
 
   /**
-   * Omits the fields that were never set, since nodes of release 0.2 refuse them.
-   * @returns {Record<string, string>}
+   * Chooses the browser's time zone for a new house, which has no name yet.
+   * @param {Record<string, string | null>} profile
    */
+  propose(profile) {
+    if (!profile.name && !profile.time_zone) this.#fields[0].control.value = ownZone();
+  }
+
+  /** @returns {Record<string, string>} */
   get values() {
-    return Object.fromEntries(this.#fields.map(({ control }) => control)
-      .filter(({ name, selectedIndex }) => selectedIndex > 0 || this.#profile[name] !== null)
-      .map(({ name, value }) => [name, value]));
+    return Object.fromEntries(this.#fields.map(({ control }) => [control.name, control.value]));
   }
 }
 

@@ -31,7 +31,6 @@ export class HouseForm {
     textField('payment', texts.room.payment, 3),
     textField('terms', texts.room.terms, 8),
   ];
-  // Nodes of earlier releases refuse these unless they are null.
   #notices = [
     textField('contact', texts.room.contact, 2, texts.room.contactHint),
     textField('legal_notice', texts.room.legalNotice, 3, texts.room.legalNoticeHint),
@@ -43,6 +42,7 @@ export class HouseForm {
   #form;
   #status;
   #unsaved;
+  #saved = {};  // the values of the fields, as far as the server has them
   #loader = new Loader(readHouse, { readsOnce: true, onData: (house) => this.#fill(house) });
 
   constructor({ identity, house }) {
@@ -71,7 +71,7 @@ export class HouseForm {
     this.root = element('div', { className: 'view sheet' }, this.#unsaved.root, form);
   }
 
-  // Saving replaces the whole profile, so the form waits for the server's current one.
+  // The form waits for the server's current profile.
   open() {
     if (this.#unsaved.resume()) return;
     this.#form.hidden = true;
@@ -92,6 +92,8 @@ export class HouseForm {
     }
     this.#billing.show(profile);
     this.#choices.show(profile);
+    this.#saved = this.#profile;
+    this.#choices.propose(profile);
     this.#groups.draw();
     this.#status.show('');
   }
@@ -115,13 +117,17 @@ export class HouseForm {
   }
 
   #save() {
+    let changes;
     this.#status.follow(async (onRetry) => {
       await this.#logo.ready();
-      return write('PUT', 'api/house', this.#profile, onRetry);
+      changes = Object.fromEntries(Object.entries(this.#profile)
+        .filter(([name, value]) => value !== this.#saved[name]));
+      return write('PUT', 'api/house', changes, onRetry);
     }, ({ answer }) => {
+      Object.assign(this.#saved, changes);
       this.#house.update(answer);
       this.#unsaved.forget();
-      return `${texts.account.saved} ${this.#billing.warning}`.trim();
+      return texts.account.saved;
     });
   }
 

@@ -271,6 +271,11 @@ export class SaleForm {
       throw new RequestError(texts.announcing.notSaved, 400);
     }
     if (sale === null) return this.#create(fields, onRetry);
+    // The server keeps a fee or a rule that is omitted.
+    for (const name of /** @type {const} */ (['fees', 'defaults'])) {
+      const emptied = Object.keys(sale[name] ?? {}).map((member) => [member, null]);
+      if (fields[name]) fields[name] = { ...Object.fromEntries(emptied), ...fields[name] };
+    }
     const saved = Object.keys(fields).length === 0 ? sale
       : await editSale(sale.id, fields, onRetry);
     await moveTicketOffers(sale, saved, onRetry);

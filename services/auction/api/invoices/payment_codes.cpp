@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/json.h"
+#include "common/http/invalid_field.h"
 #include "common/http/url.h"
 #include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
@@ -45,17 +46,17 @@ void fill_in(std::string& link, std::string_view name, const std::string& value)
 
 }  // namespace
 
-std::string placeholder_warning(std::string link) {
+void check_placeholders(std::string link) {
     std::string known;
     for (const char* name : link_placeholders) {
         fill_in(link, name, "");
         known.append(known.empty() ? "" : ", ").append(name);
     }
     const std::size_t brace = link.find('{');
-    if (brace == std::string::npos) return "";
+    if (brace == std::string::npos) return;
     const std::string unknown = link.substr(brace + 1, link.find('}', brace) - brace - 1);
-    return "payment_link has the unknown placeholder {" +
-           percent_encode(unknown.substr(0, limits::max_search_bytes)) + "}: use " + known;
+    throw invalid_field("payment_link", "payment_link has the unknown placeholder {" + unknown +
+                                            "}: use " + known + ", or write a brace as %7B");
 }
 
 nlohmann::json payment_codes(const Sale& sale, const Party& buyer, const std::string& reference,

@@ -15,7 +15,7 @@ namespace gavel::auction {
 nlohmann::json payment_codes(const Sale& sale, const Party& buyer, const std::string& reference,
                              const nlohmann::json& profile);
 
-// The text of a warning about the first unknown placeholder in a payment_link; "" without one.
-std::string placeholder_warning(std::string link);
+// Throws HTTPError 400 for an unknown placeholder in a payment_link.
+void check_placeholders(std::string link);
 
 }  // namespace gavel::auction

@@ -39,10 +39,12 @@ class AuctionsHandler : public JSONRequestHandler {
         }
         const Sale* const sale = house_.live().book().sales().find(sale_id);
         if (sale_id != 0 && sale == nullptr) throw HTTPError(404, no_sale_message);
-        submitter_.submit(request,
-                          sale == nullptr ? read_new_auction(request.object())
-                                          : read_new_lot(request.object(), *sale),
-                          submitter_.render_auction(request, 201), respond);
+        NewAuction lot = sale == nullptr ? read_new_auction(request, request.object())
+                                         : NewAuction{read_new_lot(request.object(), *sale), {}};
+        api::with_warnings(std::move(lot.ignored), respond, [&](const Responder& warning) {
+            submitter_.submit(request, std::move(lot.create),
+                              submitter_.render_auction(request, 201), warning);
+        });
     }
 
     Task<Response> list_auctions(const JSONRequest& request) {

@@ -4,6 +4,7 @@
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/contract/api/unknown_names.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"
 
@@ -13,7 +14,14 @@ namespace {
 PlaceBid read_place_bid(const JSONRequest& request) {
     const AuctionId id = auction_id_of(request);
     try {
-        auto [bidder, amount, is_maximum] = read_bid(request);
+        auto usual = read_usual_bid(request.body(), request.caller());
+        if (!usual) {
+            static const auto& operation =
+                api::operation_at("POST", "/api/auctions/<auction_id>/bid");
+            api::check_names(operation, request, api::Checked::body);
+        }
+        auto [bidder, amount, is_maximum] =
+            usual ? *std::move(usual) : read_bid(request.object(), request.caller());
         return {id, std::move(bidder), amount, is_maximum};
     } catch (const AbsentValue& absent) {
         // The API contract (tests/contract/examples.json) requires this error text for both fields.

@@ -129,7 +129,11 @@ class SalesHandler : public JSONRequestHandler {
 
     void edit_sale(const JSONRequest& request, const Responder& respond) {
         const SaleId id = sale_id_of(request);
-        EditSale edit = read_sale_edit(request.object());
+        if (const SubmitError missing = submitter_.house().not_caught_up();
+            missing != SubmitError::none) {
+            return respond(answer_for(missing));
+        }
+        EditSale edit = read_sale_edit(request.object(), book().sales().find(id));
         edit.sale_id = id;
         check_time_zone(edit.time_zone.value_or(""));
         const auto wanted = [edit](const Sale& sale) { return sale_after(edit, sale.details); };

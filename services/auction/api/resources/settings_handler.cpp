@@ -86,27 +86,25 @@ class SettingsHandler : public JSONRequestHandler {
     }
 
     void change_house(const JSONRequest& request, const Responder& respond) {
-        std::string profile = read_profile(request.object());
+        std::string changes = read_profile_changes(request.object());
         const std::string zone = text_member(request.object(), "time_zone");
         if (!zone.empty() && !is_time_zone(zone)) {
             throw invalid_field("time_zone",
                                 "time_zone must be null, or a time zone, like Europe/Berlin");
         }
-        const std::string warning =
-            placeholder_warning(text_member(request.object(), "payment_link"));
-        const auto render = [profile, warning](const Outcome& outcome) -> Response {
-            if (outcome.code == OutcomeCode::ignored) {
-                return JSONResponse::error(409, "there is no room for more settings");
-            }
-            if (outcome.code != OutcomeCode::accepted)
-                return answer_for(outcome, nullptr, 200, true);
-            Response response = JSONResponse::rendered(200, profile);
-            if (!warning.empty()) response.headers.set("Gavel-Warning", warning);
-            response.headers.set("Gavel-Index", std::to_string(outcome.index));
-            return response;
+        check_placeholders(text_member(request.object(), "payment_link"));
+        const Render render_profile = render_accepted([this](const Outcome&) {
+            return JSONResponse::rendered(200, profile_in(house_.live().book().settings()));
+        });
+        const auto render = [this, render_profile](const Outcome& outcome) -> Response {
+            if (outcome.code != OutcomeCode::ignored) return render_profile(outcome);
+            return house_.live().book().settings().all().contains(profile_setting)
+                       ? JSONResponse::error(profile_too_long())
+                       : JSONResponse::error(409, "there is no room for more settings");
         };
-        submitter_.submit(request, SetSetting{profile_setting, std::move(profile)}, render,
-                          respond);
+        submitter_.submit(request,
+                          SetSetting{profile_setting, std::move(changes), SetSetting::When::merged},
+                          render, respond);
     }
 
     Response list_messages(const JSONRequest& request) {

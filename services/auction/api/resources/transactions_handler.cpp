@@ -75,8 +75,11 @@ class TransactionsHandler : public JSONRequestHandler {
         prepare.vote_time_us = vote_time_ms * 1'000;
         const std::string kind = text_member(transaction, "kind");
         int success_status = 200;
+        std::vector<api::Ignored> ignored;
         if (kind == "create") {
-            prepare.action = read_new_auction(member(transaction, "request"));
+            NewAuction lot = read_new_auction(request, member(transaction, "request"));
+            prepare.action = std::move(lot.create);
+            ignored = std::move(lot.ignored);
             success_status = 201;
         } else if (kind == "close") {
             const auto id = parse_id(text_member(transaction, "auction_id"));
@@ -91,7 +94,9 @@ class TransactionsHandler : public JSONRequestHandler {
                 return JSONResponse::rendered(200, vote_to_commit);
             return render(outcome);
         };
-        submitter_.submit(request, std::move(prepare), vote, respond);
+        api::with_warnings(std::move(ignored), respond, [&](const Responder& warning) {
+            submitter_.submit(request, std::move(prepare), vote, warning);
+        });
     }
 
     // The coordinator passes the answer on to the client.
@@ -139,7 +144,7 @@ class TransactionsHandler : public JSONRequestHandler {
         const auto before = request.query_number("before", any_index).value_or(any_index);
         const AuctionBook& book = house_.live().book();
         const auto& table = book.transactions();
-        const bool only_unfinished = request.query("unfinished") == "1";
+        const bool only_unfinished = request.query_number("unfinished", 1) == 1U;
         auto list = nlohmann::json::array();
         for (const auto& [id, entry] :
              only_unfinished ? table.unfinished(limit) : table.newest(before, limit)) {

@@ -265,8 +265,8 @@ void AuctionBook::steer(Sale& sale, SaleStep step, const Command& command) {
             act.end_us = !auction->place->has_own_end ? end_us
                          : has_duration ? time_us_ + auction->duration_seconds * 1'000'000
                                         : auction->in_log_time(auction->closing_time_us);
-            // Nobody is there to correct an end that has passed. After a restore, the confirmation
-            // gives the lot its time.
+            // A sale that opens by itself cannot ask its operator about an end that has passed.
+            // After a restore, the confirmation gives the lot its time.
             const bool has_missed_end = act.end_us != 0 && act.end_us <= time_us_ &&
                                         rules_version_ >= Command::rules_of_0_8 &&
                                         !restore_.is_waiting;

@@ -515,11 +515,14 @@ void fields(Is<SetSetting> auto& change, Codec& codec) {
         if (change.value.size() > limits::max_setting_value_bytes) {
             codec.need(Command::rules_with_long_profiles);
         }
+        if (change.when == SetSetting::When::merged) codec.need(Command::rules_of_0_8);
     }
     const std::size_t max_bytes = codec.version >= Command::rules_with_long_profiles
                                       ? limits::max_profile_bytes
                                       : limits::max_setting_value_bytes;
-    codec.require(change.value.size() <= max_bytes && change.when <= SetSetting::When::exists,
+    const auto last_condition = codec.version >= Command::rules_of_0_8 ? SetSetting::When::merged
+                                                                       : SetSetting::When::exists;
+    codec.require(change.value.size() <= max_bytes && change.when <= last_condition,
                   "a setting is too long or has an unknown condition");
 }
 

@@ -1,5 +1,6 @@
 #include "services/auction/book/tables/settings_table.h"
 
+#include "common/base/json.h"
 #include "common/base/text.h"
 
 namespace gavel::auction {
@@ -10,13 +11,22 @@ bool SettingsTable::apply(const SetSetting& change, std::uint64_t index) {
     if (change.when == SetSetting::When::is_new && exists) return false;
     if (change.when == SetSetting::When::exists && !exists) return false;
     if (!exists && settings_.size() >= limits::max_settings) return false;
+    std::string value = change.value;
+    if (change.when == SetSetting::When::merged) {
+        nlohmann::json object = try_parse_json(exists ? found->second.value : "{}");
+        const nlohmann::json patch = try_parse_json(change.value);
+        if (!patch.is_object()) return false;
+        object.merge_patch(patch);
+        value = json_text(object);
+        if (value.size() > limits::max_profile_bytes) return false;
+    }
     changed_index_ = index;
-    if (change.value.empty()) {
+    if (value.empty()) {
         settings_.erase(change.name);
     } else if (exists) {
-        found->second.value = change.value;
+        found->second.value = std::move(value);
     } else {
-        settings_.emplace(change.name, Setting{change.value, index});
+        settings_.emplace(change.name, Setting{std::move(value), index});
     }
     read_own_settings();
     return true;

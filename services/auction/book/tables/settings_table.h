@@ -30,8 +30,8 @@ class SettingsTable {
         }
     };
 
-    // Returns false, and changes nothing, when the command's condition does not hold or there are
-    // limits::max_settings already.
+    // Returns false, and changes nothing, when the command's condition does not hold, there are
+    // limits::max_settings already, or a merged setting would be too long.
     bool apply(const SetSetting& change, std::uint64_t index);
 
     const std::map<std::string, Setting>& all() const { return settings_; }
