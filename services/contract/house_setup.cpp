@@ -15,14 +15,13 @@ void each_setup_member(auto& state, const auto& visit) {
     visit("outage_until", state.setup.outage_until_s);
     visit("sealed", state.sealed);
     visit("awaits_sealed", state.awaits_sealed);
-    visit("can_change", state.can_change);
     visit("is_durable", state.is_durable);
 }
 
 }  // namespace
 
 nlohmann::json SetupState::to_json() const {
-    nlohmann::json object;
+    nlohmann::json object{{"can_change", true}};  // release 0.7 requires it
     each_setup_member(*this, [&](const char* name, const auto& value) { object[name] = value; });
     return object;
 }

@@ -31,7 +31,6 @@ struct SetupState {
     HouseSetup setup = {};
     std::string sealed = {};     // the encrypted secrets; "": there are none, or they are lost
     bool awaits_sealed = false;  // this node lacks them, but another one may have them
-    bool can_change = false;     // all nodes know the format
     bool is_durable = false;     // false for a log in memory
 
     bool operator==(const SetupState&) const = default;

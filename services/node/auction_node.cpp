@@ -54,7 +54,8 @@ AuctionNode::AuctionNode(Host& host, const Options& options)
     : JSONRequestHandler("auction_service"),
       host_(host),
       options_(options),
-      self_(host.loop(), *this) {
+      self_(host.loop(), *this),
+      older_services_(host.loop()) {
     constexpr auto own_version = auction::Command::current_rules_version;
     if (options.database) {
         // The process that finds the log empty is its only founder.
@@ -75,6 +76,8 @@ AuctionNode::AuctionNode(Host& host, const Options& options)
         };
         auto settings = options.node;
         settings.version = own_version;
+        settings.oldest_version = auction::Command::oldest_rules_in_cluster;
+        settings.older_refusal = older_release_refusal;
         auto node = std::make_unique<raft::RaftNode>(host, settings, make_reader);
         node_handler_ = std::make_unique<raft::RaftHandler>(host.loop(), *node);
         node_handler_->router().decorate("DELETE", "/raft/members/<id>",
@@ -138,7 +141,8 @@ StateMachine& AuctionNode::open(const LogNode::Opening& opening, std::uint8_t fo
                                 .founders_version = founders_version,
                                 .begins_alone = opening.is_alone,
                                 .is_elected = !options_.database,
-                                .on_settled = [this] { gate_->release_waiting(); }});
+                                .on_settled = [this] { gate_->release_waiting(); },
+                                .on_fatal = options_.on_fatal});
     gate_ = std::make_unique<NodeGate>(*node_, *house_, *agreement_);
     if (opening.is_alone && !options_.database && !options_.ignores_other_clusters) {
         second_house_ =
@@ -259,6 +263,15 @@ void AuctionNode::pass_gate(const JSONRequest& request, const Responder& respond
     const std::string why = closed_because();
     if (gate_ == nullptr || !why.empty()) return respond(JSONResponse::unavailable(why));
     gate_->pass(request, respond, next);
+}
+
+// The routes between nodes stay open, because a node may share its address with an older service.
+void AuctionNode::check_call(const JSONRequest& request) {
+    if (second_house_) second_house_->note(request);
+    if (!request.is_from_service() || !older_services_.refuses(request)) return;
+    const Router::Route* const route = router().find(request.method(), request.path());
+    if (route != nullptr && route->policy.node == AnsweredBy::receiver) return;
+    throw HTTPError(503, older_release_refusal("a service at " + request.peer()));
 }
 
 void AuctionNode::handle(JSONRequest&& request, Responder respond) const {

@@ -26,6 +26,7 @@
 #include "services/node/event_publisher.h"
 #include "services/node/ledger_publisher.h"
 #include "services/node/node_gate.h"
+#include "services/node/older_releases.h"
 #include "services/node/second_house_guard.h"
 
 namespace gavel {
@@ -99,10 +100,9 @@ class AuctionNode : public JSONRequestHandler {
     // Answers the waiting readers of the feed.
     void shut_down();
 
-    // Call with each request from the network, before any check of its secret.
-    void note_call(const JSONRequest& request) {
-        if (second_house_) second_house_->note(request);
-    }
+    // Call with each request from the network, before any check of its secret. Throws HTTPError
+    // for a service whose release is too old.
+    void check_call(const JSONRequest& request);
     void handle(JSONRequest&& request, Responder respond) const override;
     void append_to(MetricsPage& page) const;
 
@@ -136,6 +136,7 @@ class AuctionNode : public JSONRequestHandler {
     std::unique_ptr<JSONRequestHandler> node_handler_;  // of /raft/...
     std::unique_ptr<BackupHandler> backup_handler_;
     InProcessServiceClient self_;
+    OlderServices older_services_;
     LogNode::Id last_asked_ = 0;
     const Router::Route unknown_read_ = refusal_by(AnsweredBy::any_node);
     const Router::Route unknown_write_ = refusal_by(AnsweredBy::leader);

@@ -9,6 +9,7 @@
 #include "common/base/json.h"
 #include "common/logging/logging.h"
 #include "services/auction/api/auction_handler.h"
+#include "services/node/older_releases.h"
 
 namespace gavel {
 namespace {
@@ -44,6 +45,7 @@ ClusterAgreement::ClusterAgreement(const Parts& parts)
       house_(parts.house),
       auctions_(parts.auctions),
       on_settled_(parts.on_settled),
+      on_fatal_(parts.on_fatal),
       rules_(auction::Command::current_rules_version),
       spare_rounds_(parts.is_elected ? max_spare_rounds : 0) {
     rules_.note_agreed(parts.founders_version);
@@ -61,11 +63,16 @@ void ClusterAgreement::exchange() {
         rules_.forget_answers();
         has_asked_others_ = false;
         has_marked_lots_ = false;
+        began_with_older_log_.reset();
+        if (may_have_older_log()) {
+            for (const auto& member : node_.members()) tasks_.add(check_release(member.id));
+        }
         compare_rules();
         on_settled_();
         return;
     }
     clock_timer_ = host_.loop().call_after_ms(clock_exchange_ms, [this] { exchange(); });
+    if (!began_with_older_log_) began_with_older_log_ = may_have_older_log();
     const auto members = node_.members();
     std::vector<LogClock::Voter> voters;
     for (const auto& member : members) {
@@ -103,7 +110,8 @@ void ClusterAgreement::count_answer(Round& round) {
         has_asked_others_ = spare_rounds_ == 0;
         if (spare_rounds_ > 0) --spare_rounds_;
     }
-    if (round.is_guess && node_.leads()) house_.owner_changed();
+    const bool may_have_waited = round.is_guess || began_with_older_log_.value_or(false);
+    if (may_have_waited && node_.leads()) house_.owner_changed();
     if (!waits_for_others()) on_settled_();
 }
 
@@ -112,6 +120,8 @@ void ClusterAgreement::read_clock(LogNode::Id node, std::int64_t sent_us,
     if (!result.ok() || result.response.status != 200) return;
     const auto answer = try_parse_json(result.response.body);
     if (!answer.is_object()) return;
+    const auto format = answer.value("rules_version", std::uint8_t{0});
+    if (is_older_format(format)) return refuse_older(node);
     const std::int64_t error_us = (host_.loop().now_us() - sent_us) / 2;
     const std::int64_t then_us = host_.wall_clock_us() - error_us;
     const std::int64_t offset_us = answer.value("wall_clock_us", std::int64_t{0}) - then_us;
@@ -123,10 +133,7 @@ void ClusterAgreement::read_clock(LogNode::Id node, std::int64_t sent_us,
     }
     learn_served(answer, 0, house_.outages());
     rules_.note_agreed(answer.value("agreed_rules_version", std::uint8_t{0}));
-    if (node_.leads()) {
-        rules_.note_answer(
-            node, answer.value("rules_version", auction::Command::oldest_rules_in_cluster));
-    }
+    if (node_.leads()) rules_.note_answer(node, format);
     compare_rules();
     compare_access(answer);
 }
@@ -144,6 +151,28 @@ void ClusterAgreement::report_clock(LogNode::Id node, std::int64_t offset_us,
             offset_us > 0 ? "ahead of" : "behind");
 }
 
+// Also true while the book has not applied the log yet.
+bool ClusterAgreement::may_have_older_log() const {
+    return house_.live().book().rules_version() < auction::Command::oldest_rules_in_cluster;
+}
+
+Task<> ClusterAgreement::check_release(LogNode::Id node) {
+    ServiceClient* const client = node_.client(node);
+    if (client == nullptr) co_return;
+    const std::uint8_t format = co_await ask_for_format(&host_, client);
+    if (is_older_format(format)) refuse_older(node);
+}
+
+// As long as the older nodes can read the log, they keep it, and this node ends. Afterwards, an
+// older node ends by itself when it meets the first new record.
+void ClusterAgreement::refuse_older(LogNode::Id node) {
+    if (!older_nodes_.insert(node).second) return;
+    const std::string why =
+        older_release_refusal("node " + std::to_string(node) + " at " + node_.url(node));
+    if (may_have_older_log()) return on_fatal_(why);
+    service_logger("auction_service")->error("{}", why);
+}
+
 // Commands use new rules only when every node knows them.
 void ClusterAgreement::compare_rules() {
     if (!node_.leads() && !node_.is_alone()) return house_.set_common_rules(rules_.agreed());
@@ -157,7 +186,9 @@ void ClusterAgreement::compare_rules() {
 }
 
 bool ClusterAgreement::waits_for_time() const {
-    return !house_.clock().is_running() && !has_asked_others_ && !node_.is_alone();
+    const bool must_ask =
+        !house_.clock().is_running() || began_with_older_log_.value_or(may_have_older_log());
+    return must_ask && !has_asked_others_ && !node_.is_alone();
 }
 
 bool ClusterAgreement::waits_for_others() const {
@@ -204,10 +235,7 @@ void ClusterAgreement::compare_access(const nlohmann::json& other_node) {
 // Sets `needs_account` on the lots that are already open. New lots get this flag from the command
 // that creates them.
 void ClusterAgreement::require_accounts_for_open_lots() {
-    if (has_marked_lots_ || !requires_accounts() || !house_.is_caught_up_owner() ||
-        house_.rules_version() < auction::Command::rules_with_people) {
-        return;
-    }
+    if (has_marked_lots_ || !requires_accounts() || !house_.is_caught_up_owner()) return;
     const auto& auctions = house_.live().book().auctions();
     has_marked_lots_ = std::all_of(auctions.begin(), auctions.end(), [](const auto& lot) {
         return lot->needs_account || is_over(lot->status);

@@ -5,7 +5,9 @@
 #include <functional>
 #include <memory>
 #include <nlohmann/json_fwd.hpp>
+#include <optional>
 #include <set>
+#include <string>
 
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
@@ -40,6 +42,8 @@ class ClusterAgreement : public JSONRequestHandler {
         bool is_elected;  // if so, a new leader has other running voters, unless it is the only one
         // Called when waits_for_others() may have become false.
         std::function<void()> on_settled;
+        // Called when the process must end, because the others run a release that is too old.
+        std::function<void(const std::string&)> on_fatal;
     };
     explicit ClusterAgreement(const Parts& parts);
     ~ClusterAgreement() override;
@@ -49,7 +53,8 @@ class ClusterAgreement : public JSONRequestHandler {
     void exchange();
     // True if this node has not heard from a leader since it started, and so has only its wall
     // clock. If that clock is ahead, auctions would end early. So a leader in this state first asks
-    // the other nodes for the time.
+    // the other nodes for the time. It also waits for their answers if the log may still be read by
+    // nodes that are too old for its commands.
     bool waits_for_time() const;
     // This node has just begun to lead, and the others may know the time or allow a newer format.
     bool waits_for_others() const;
@@ -68,6 +73,9 @@ class ClusterAgreement : public JSONRequestHandler {
     Response clock(const JSONRequest& request);
     void read_clock(LogNode::Id node, std::int64_t sent_us, const ServiceResult& result);
     void report_clock(LogNode::Id node, std::int64_t offset_us, std::int64_t error_us);
+    bool may_have_older_log() const;
+    Task<> check_release(LogNode::Id node);
+    void refuse_older(LogNode::Id node);
     void compare_rules();
     bool requires_accounts() const;
     void compare_access(const nlohmann::json& other_node);
@@ -78,12 +86,16 @@ class ClusterAgreement : public JSONRequestHandler {
     auction::AuctionHouse& house_;
     auction::AuctionHandler& auctions_;
     const std::function<void()> on_settled_;
+    const std::function<void(const std::string&)> on_fatal_;
     CommonRules rules_;
     TimerId clock_timer_;
     int spare_rounds_;  // extra rounds that a first leader runs while no other node has answered
     std::set<LogNode::Id> differing_clocks_;  // that were reported
     bool has_asked_others_ = false;           // as the leader; each node has answered or failed to
     bool has_marked_lots_ = false;            // as the leader; see RequireAccounts
+    std::set<LogNode::Id> older_nodes_;       // that were reported
+    // may_have_older_log() when this node began to lead; nothing while it does not lead.
+    std::optional<bool> began_with_older_log_;
     Tasks tasks_;
 };
 

@@ -286,7 +286,7 @@ void Process::listen_to_services(const JSONRequestHandler& handler, std::uint16_
         }));
     std::function<void(const JSONRequest&)> observe;
     if (&handler == auction_node_.get()) {
-        observe = [this](const JSONRequest& request) { auction_node_->note_call(request); };
+        observe = [this](const JSONRequest& request) { auction_node_->check_call(request); };
     }
     listen(*batch_handlers_.back(), port,
            {.service = handler.service(),

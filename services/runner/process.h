@@ -146,6 +146,7 @@ class Process {
 
     // process_setup.cpp
     void follow_house_settings();
+    Task<> refuse_older_auction_service(ServiceClient* auctions);
     void apply_settings(SetupPart changed, const Settings& now);
     // Both are null without a mail server.
     static std::pair<Mailer::Send, std::shared_ptr<RefreshToken>> connect_mail(

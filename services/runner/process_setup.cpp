@@ -27,6 +27,7 @@ void Process::follow_house_settings() {
         loop_.post(setup_parts_->restart);
     };
     ServiceClient& auctions = auctions_client();
+    if (auction_handler() == nullptr) tasks_.add(refuse_older_auction_service(&auctions));
     house_settings_ = std::make_unique<HouseSettings>(HouseSettings::Parts{
         host_, setup_parts_->environment, settings_, auctions, auction_node_.get(),
         std::bind_front(&Process::apply_settings, this), restart});
@@ -42,6 +43,18 @@ void Process::follow_house_settings() {
         auctions_in_memory_->handler().router().include(setup_agent_->router());
     } else if (accounts_) {
         accounts_->router().include(setup_agent_->router());
+    }
+}
+
+// Asks until a node has answered. An auction service in memory, or with another secret, never does.
+Task<> Process::refuse_older_auction_service(ServiceClient* auctions) {
+    constexpr std::int64_t first_pause_ms = 1'000;
+    constexpr std::int64_t longest_pause_ms = 60'000;
+    for (auto wait_ms = first_pause_ms;; wait_ms = std::min(2 * wait_ms, longest_pause_ms)) {
+        const std::uint8_t format = co_await ask_for_format(&host_, auctions);
+        if (is_older_format(format)) end_at_once(older_release_refusal("the auction service"));
+        if (format != 0) co_return;
+        co_await pause_ms(loop_, wait_ms);
     }
 }
 

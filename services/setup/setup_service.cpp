@@ -131,7 +131,7 @@ bool SetupService::is_fixed(const std::string& name) const {
 
 const char* SetupService::read_only_because() const {
     if (is_single()) return parts_.settings.has_all_data() ? nullptr : "in_memory";
-    if (!parts_.house.state().can_change) return "several_processes";
+    if (!parts_.house.has_state()) return "several_processes";
     return parts_.house.state().is_durable ? nullptr : "in_memory";
 }
 
@@ -231,7 +231,7 @@ Task<Response> SetupService::pass_to_backups(const JSONRequest& request) {
 
 Task<Response> SetupService::pass_to(SetupPart part, JSONRequest request) {
     const SetupReports reports = co_await ask_processes();
-    // Releases up to 0.5, and services with another secret, leave the tests to the gateway.
+    // Services with another secret leave the tests to the gateway.
     if (read_only_because() == nullptr) require_known(reports, part);
     ServiceRequest outgoing =
         following(request, request.method(), request.target(), request.body());
@@ -355,9 +355,9 @@ Environment SetupService::checked_change(const nlohmann::json& change,
     if (is_restarting_) throw HTTPError(503, "the server restarts", {{"Retry-After", "1"}});
     if (read_only_because() != nullptr) {
         throw HTTPError({409, "setup_read_only"},
-                        "settings can be changed here only if the log is on disk, all processes "
-                        "share the cluster's secret, and all nodes are upgraded; until then, "
-                        "change them in the environment of each process");
+                        "settings can be changed here only if the log is on disk and all processes "
+                        "share the cluster's secret; until then, change them in the environment "
+                        "of each process");
     }
     for (const auto& member : change.items()) {
         const std::string& name = member.key();

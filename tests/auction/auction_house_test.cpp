@@ -102,19 +102,33 @@ TEST_CASE("a caller gets the outcome once the command is durable and applied") {
 TEST_CASE("a command uses the newest rules that all nodes know") {
     Owner o;
     const auto rules_of_last = [&o] { return decode(o.log.records.back()).rules_version; };
-    const Command new_account{.action = CreateAccounts{.count = 1, .rights = {}}};
+    const Command new_action{.action = GiveTimeBack()};
     o.house->set_common_rules(Command::oldest_rules_in_cluster);
     o.make();
     CHECK(rules_of_last() == Command::oldest_rules_in_cluster);
-    CHECK(o.submit(new_account)->at(0).refusal == SubmitError::old_node);
+    CHECK(o.submit(new_action)->at(0).refusal == SubmitError::old_node);
 
     o.house->set_common_rules(Command::current_rules_version);
-    o.submit(new_account);
-    o.apply();
+    o.make();
     CHECK(rules_of_last() == Command::current_rules_version);
     o.house->set_common_rules(0);  // a node does not answer, but it can read this log
     o.make();
     CHECK(rules_of_last() == Command::current_rules_version);
+}
+
+TEST_CASE("an owner gives the book of an older release a newer format before it serves") {
+    Owner o(start_us, 0, Owner::Start::later);
+    TimedBook older;
+    older.apply(under(Command::oldest_rules_in_cluster - 1, create("Lamp", 50)));
+    o.log.attach(*o.house);
+    o.log.restore(older.book.last_index(), older.book.serialize());
+    o.log.own(1);
+    o.log.apply();
+    CHECK_FALSE(o.house->is_current());
+    o.log.apply();
+    CHECK(o.house->is_current());
+    CHECK(o.book().rules_version() == Command::current_rules_version);
+    CHECK(o.book().auctions().size() == 1);
 }
 
 TEST_CASE("a command has the time at which it was appended, which does not go back") {

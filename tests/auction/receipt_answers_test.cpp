@@ -165,36 +165,5 @@ TEST_CASE("receipt keys: the first command brings one, and only an operator repl
     CHECK(s.verify(path, parse_json(first)).holds());
 }
 
-TEST_CASE(
-    "receipt keys: during an upgrade there are no salts, and the first receipt makes the key") {
-    Service s;
-    s.service.house().set_common_rules(25);
-    const Headers ann = s.sign_in();
-    const auto made =
-        s.post("/auctions", R"({"name":"Lamp","starting_bid":10,"format":"vickrey"})");
-    const std::string path =
-        "/auctions/" + parse_json(made->body())["auction"]["id"].get<std::string>();
-    CHECK_FALSE(has_salt(s.post(path + "/bid", R"({"amount":20})", ann)));
-    CHECK(s.send("GET", path + "/receipt", {}, ann)->status() == 503);
-    s.service.house().set_common_rules(format_version);
-    const auto receipt = s.send("GET", path + "/receipt", {}, ann);
-    REQUIRE(receipt->status() == 200);
-    CHECK(has_salt(s.post(path + "/bid", R"({"amount":30})", ann)));
-    s.post(path + "/close");
-    CHECK(check_proof(s.read(s.start("GET", path + "/proof")), std::nullopt, {receipt->body()})
-              .holds());
-}
-
-TEST_CASE("receipt keys: the book keeps a limited number") {
-    TimedBook b;
-    const Command replace{.key_secret = std::string(limits::seed_bytes, 'k'),
-                          .action = AddReceiptKey{true}};
-    CHECK(decode(encode(replace)) == replace);
-    for (std::size_t i = 0; i < limits::max_receipt_keys; ++i) b.apply(replace);
-    CHECK(b.apply(replace).outcome.code == OutcomeCode::ignored);
-    CHECK(AuctionBook::deserialize(b.book.serialize()).receipt_keys().size() ==
-          limits::max_receipt_keys);
-}
-
 }  // namespace
 }  // namespace gavel::auction

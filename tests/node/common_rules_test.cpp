@@ -1,4 +1,5 @@
-// Which rules a cluster uses: the newest ones, unless a node may not know them.
+// Which rules a cluster uses: the newest ones, unless a node may not know them. Nodes that are too
+// old are refused.
 
 #include <doctest/doctest.h>
 
@@ -10,10 +11,9 @@ namespace {
 using auction::Command;
 using Result = std::optional<ServiceResult>;
 
-// A lot with a category, which the oldest rules of a cluster do not have.
-std::shared_ptr<const testing::RecordedAnswer> create_with_new_rules(Tier& tier, raft::NodeId id) {
-    return tier.send(id, "POST", "/auctions",
-                     R"({"name":"Lamp","starting_bid":1,"category":"Lighting"})");
+bool has_new_rules(Tier& tier, raft::NodeId id) {
+    tier.make(id);
+    return tier.node(id).house()->live().book().rules_version() == Command::current_rules_version;
 }
 
 Result lose_clocks(const std::string&, const ServiceRequest& request) {
@@ -25,16 +25,32 @@ bool is_node_3(const std::string& url) {
     return url == "http://n3:9001";
 }
 
-// Node 3 answers the greeting of a new cluster as a release does that names no version in it.
-void start_with_older_node_3(Tier& tier) {
-    const raft::NodeIdentity older{3, "0123456789abcdef",
-                                   "1=http://n1:9001,2=http://n2:9001,3=http://n3:9001", ""};
-    tier.stop(3);
-    tier.intercept = [older](const std::string& url, const ServiceRequest& request) -> Result {
+json greeting_of_node_3() {
+    return raft::NodeIdentity{3, "0123456789abcdef",
+                              "1=http://n1:9001,2=http://n2:9001,3=http://n3:9001", ""}
+        .to_json();
+}
+
+void answer_greeting_of_node_3(Tier& tier, std::uint8_t version) {
+    tier.intercept = [version](const std::string& url, const ServiceRequest& request) -> Result {
         if (!is_node_3(url) || request.target != "/raft/hello") return std::nullopt;
-        return ServiceResult{ServiceFailure::none, JSONResponse(200, older.to_json())};
+        json answer = greeting_of_node_3();
+        answer["version"] = version;
+        return ServiceResult{ServiceFailure::none, JSONResponse(200, answer)};
     };
+}
+
+// Node 3 is of the previous release, and answers nothing but greetings.
+void start_with_older_node_3(Tier& tier) {
+    tier.stop(3);
+    answer_greeting_of_node_3(tier, Command::oldest_rules_in_cluster);
     tier.leader();
+}
+
+constexpr std::uint8_t too_old = Command::oldest_rules_in_cluster - 1;
+
+bool names_remedy(const std::string& refusal) {
+    return refusal.find("stop all processes, install this release") != std::string::npos;
 }
 
 void answer_clock_of_node_3(Tier& tier, std::uint8_t rules_version) {
@@ -50,13 +66,13 @@ void answer_clock_of_node_3(Tier& tier, std::uint8_t rules_version) {
 TEST_CASE("a new cluster has the newest rules before any node has answered its leader") {
     Tier tier(3);
     tier.intercept = lose_clocks;
-    CHECK(create_with_new_rules(tier, tier.leader())->status() == 201);
+    CHECK(has_new_rules(tier, tier.leader()));
 }
 
 TEST_CASE("a new cluster has the newest rules after its first leader has failed") {
     Tier tier(3);
     tier.stop(tier.leader());
-    CHECK(create_with_new_rules(tier, tier.leader())->status() == 201);
+    CHECK(has_new_rules(tier, tier.leader()));
 }
 
 TEST_CASE("a new cluster has the newest rules after a restart of two of its three nodes") {
@@ -65,24 +81,21 @@ TEST_CASE("a new cluster has the newest rules after a restart of two of its thre
     for (raft::NodeId id = 1; id <= 3; ++id) tier.stop(id);
     tier.start(1);
     tier.start(2);
-    CHECK(create_with_new_rules(tier, tier.leader())->status() == 201);
+    CHECK(has_new_rules(tier, tier.leader()));
 }
 
-TEST_CASE("a cluster keeps the old rules while a node has them or has never named its own") {
+TEST_CASE("a cluster keeps the old rules until each node has named the new ones") {
     Tier tier(3);
     start_with_older_node_3(tier);
-    const auto refused = create_with_new_rules(tier, tier.leader());
-    CHECK(refused->status() == 503);
-    CHECK(refused->body().find("upgraded") != std::string::npos);
-    tier.make(tier.leader());
+    CHECK_FALSE(has_new_rules(tier, tier.leader()));
 
     answer_clock_of_node_3(tier, Command::oldest_rules_in_cluster);
     tier.run_for_ms(2'000);
-    CHECK(create_with_new_rules(tier, tier.leader())->status() == 503);
+    CHECK_FALSE(has_new_rules(tier, tier.leader()));
 
     answer_clock_of_node_3(tier, Command::current_rules_version);
     tier.run_for_ms(2'000);
-    CHECK(create_with_new_rules(tier, tier.leader())->status() == 201);
+    CHECK(has_new_rules(tier, tier.leader()));
 }
 
 TEST_CASE("the next leader knows that a node which is down was upgraded") {
@@ -94,7 +107,7 @@ TEST_CASE("the next leader knows that a node which is down was upgraded") {
     const auto first = tier.leader();
     tier.stop(first);
     tier.start(first);
-    CHECK(create_with_new_rules(tier, tier.leader())->status() == 201);
+    CHECK(has_new_rules(tier, tier.leader()));
 }
 
 TEST_CASE("a write waits until a new leader has asked the nodes for their rules") {
@@ -104,7 +117,57 @@ TEST_CASE("a write waits until a new leader has asked the nodes for their rules"
     answer_clock_of_node_3(tier, Command::current_rules_version);
     tier.clock_delay_ms = 500;
     for (const raft::NodeId id : {1, 2}) tier.start(id);
-    CHECK(create_with_new_rules(tier, tier.leader())->status() == 201);
+    CHECK(has_new_rules(tier, tier.leader()));
+}
+
+TEST_CASE("no cluster is begun with a node that is too old") {
+    Tier tier(3);
+    tier.stop(3);
+    answer_greeting_of_node_3(tier, too_old);
+    tier.run_until([&] { return tier.fatal.size() == 2; });
+    CHECK(names_remedy(tier.fatal.front()));
+}
+
+TEST_CASE("leader and follower end if a node that is too old can still read their log") {
+    Tier tier(3);
+    start_with_older_node_3(tier);
+    for (const raft::NodeId id : {1, 2}) tier.stop(id);
+    answer_clock_of_node_3(tier, too_old);
+    for (const raft::NodeId id : {1, 2}) tier.start(id);
+    tier.run_until([&] { return tier.fatal.size() == 2; });
+    CHECK(names_remedy(tier.fatal.front()));
+}
+
+TEST_CASE("an upgraded cluster goes on when a node returns that is too old, and refuses it") {
+    Tier tier(3);
+    start_with_older_node_3(tier);
+    const auto leader = tier.leader();
+    tier.make(leader);
+    tier.wait_for_equal_books();
+    const auto greet = [&] {
+        return tier.send(leader, "POST", "/raft/hello", json_text(greeting_of_node_3()));
+    };
+    CHECK(greet()->status() == 200);
+    answer_greeting_of_node_3(tier, too_old);
+    const auto refused = greet();
+    CHECK(refused->status() == 409);
+    CHECK(names_remedy(refused->body()));
+
+    answer_clock_of_node_3(tier, too_old);
+    tier.run_for_ms(2'000);
+    tier.make(leader);
+    CHECK(tier.fatal.empty());
+}
+
+TEST_CASE("a node that is too old cannot join") {
+    Tier tier(1);
+    const auto leader = tier.leader();
+    answer_greeting_of_node_3(tier, too_old);
+    const raft::JoinRequest join{"0123456789abcdef", "", Tier::url(3), 0, Tier::url(leader)};
+    const auto refused = tier.send(leader, "POST", "/raft/members", json_text(join.to_json()));
+    CHECK(refused->status() == 409);
+    CHECK(names_remedy(refused->body()));
+    CHECK(tier.node(leader).is_alone());
 }
 
 }  // namespace

@@ -97,9 +97,9 @@ std::optional<Response> Middleware::begin(JSONRequest& request, Exchange& exchan
     exchange.rate.reset();
     exchange.cors_origin = parts_.guard.cors_origin(request);
     identify_caller(request, exchange);
-    if (parts_.observe) parts_.observe(request);
     std::optional<Response> response;
     try {
+        if (parts_.observe) parts_.observe(request);
         response = check(request, exchange);
     } catch (const HTTPError& error) {
         response = JSONResponse::error(error);

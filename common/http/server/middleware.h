@@ -63,6 +63,7 @@ class Middleware {
         // The limit in the policy of the request's route. Empty: no route has one.
         std::function<ClientLimit(const JSONRequest&)> limit_of = {};
         // Sees each request once its caller is known, also one that is refused afterwards.
+        // May refuse it by throwing HTTPError.
         std::function<void(const JSONRequest&)> observe = {};
         // While it returns true, status 503 for another service is not logged as a failure.
         std::function<bool()> is_starting = {};

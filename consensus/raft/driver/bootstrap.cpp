@@ -23,7 +23,10 @@ constexpr std::int64_t join_deadline_us = 15'000'000;
 }  // namespace
 
 ServiceRequest hello_request(const NodeIdentity& self, const Headers& caller) {
-    return request_to_node("/raft/hello", json_text(self.to_json()), caller, hello_timeout_ms);
+    auto request =
+        request_to_node("/raft/hello", json_text(self.to_json()), caller, hello_timeout_ms);
+    request.headers.set(checks_versions_header, "1");
+    return request;
 }
 
 std::optional<std::string> refusal_in(const ServiceResult& result) {
@@ -53,12 +56,14 @@ Membership members_from_json(const nlohmann::json& json) {
 }
 
 Bootstrap::Bootstrap(Scheduler& scheduler, PeerLinks& links, Headers headers, NodeIdentity self,
-                     std::map<NodeId, std::string> peers, std::uint8_t version)
+                     std::map<NodeId, std::string> peers, std::uint8_t version,
+                     CheckVersion check_version)
     : scheduler_(scheduler),
       links_(links),
       headers_(std::move(headers)),
       self_(std::move(self)),
       peers_(std::move(peers)),
+      check_version_(std::move(check_version)),
       lowest_version_(version) {
     disks_[self_.node_id] = self_.disk_id;
 }
@@ -133,6 +138,8 @@ void Bootstrap::take(NodeId peer, const nlohmann::json& answer) {
                       peers_.at(peer) + ", but node " + std::to_string(other.node_id) +
                       " answers there");
     }
+    const std::string too_old = check_version_(answer, "node " + std::to_string(peer));
+    if (!too_old.empty()) return refuse(too_old);
     if (!other.cluster_id.empty()) {
         // The cluster exists already, with this node as a member.
         Place place{self_.node_id, other.cluster_id,

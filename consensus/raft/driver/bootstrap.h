@@ -18,6 +18,10 @@
 
 namespace gavel::raft {
 
+// In the greeting of a node that checks the versions of the others, as nodes do from release 0.8
+// on.
+inline constexpr const char* checks_versions_header = "Gavel-Checks-Versions";
+
 ServiceRequest hello_request(const NodeIdentity& self, const Headers& caller);
 // The reason of a permanent refusal (401, 409, 410); nothing for any other result.
 std::optional<std::string> refusal_in(const ServiceResult& result);
@@ -46,8 +50,12 @@ using Refused = std::function<void(const std::string& why)>;
 // Loop thread only. Borrows the scheduler and the links.
 class Bootstrap {
   public:
+    // See RaftNode::refusal_of_version().
+    using CheckVersion = std::function<std::string(const nlohmann::json&, const std::string&)>;
+
     Bootstrap(Scheduler& scheduler, PeerLinks& links, Headers headers, NodeIdentity self,
-              std::map<NodeId, std::string> peers, std::uint8_t version);
+              std::map<NodeId, std::string> peers, std::uint8_t version,
+              CheckVersion check_version);
 
     // Asks the other nodes until the cluster is known. Then calls `placed` or `refused`, once.
     void start(Placed placed, Refused refused);
@@ -69,6 +77,7 @@ class Bootstrap {
     const Headers headers_;
     const NodeIdentity self_;
     const std::map<NodeId, std::string> peers_;
+    const CheckVersion check_version_;
     Placed placed_;
     Refused refused_;
     std::map<NodeId, std::string> disks_;  // the disk of each node that has answered

@@ -13,6 +13,8 @@ namespace gavel::raft {
 namespace {
 
 constexpr std::int64_t check_again_ms = 10;
+// Below the time for which the other node waits for the answer to its own greeting.
+constexpr std::int64_t greet_back_timeout_ms = 400;
 constexpr std::int64_t change_timeout_us = 5'000'000;
 // Has one character for each node that forwarded the request.
 constexpr const char* hops_header = "Gavel-Hops";
@@ -84,13 +86,38 @@ void RaftHandler::watch(const JSONRequest& request, const Responder& respond) {
     node_.leader_watch().hold(respond);
 }
 
+// An older node names its version only in an answer, so it is greeted in return. If it is refused
+// at its start, it ends with the text of the refusal.
 void RaftHandler::hello(const JSONRequest& request, const Responder& respond) {
     require_from_service(request);
+    Response welcome;
     try {
-        respond(node_.greet(request.object(), request.peer()));
+        welcome = node_.greet(request.object(), request.peer());
     } catch (const std::runtime_error& error) {
         throw HTTPError(400, error.what());
     }
+    const NodeId from = NodeIdentity::from_json(request.object()).node_id;
+    ServiceClient* const client = node_.links().client(from);
+    if (welcome.status != 200 || client == nullptr || request.header(checks_versions_header)) {
+        return respond(std::move(welcome));
+    }
+    ServiceRequest greeting = hello_request(node_.identity(), node_.caller_headers());
+    greeting.timeout_ms = greet_back_timeout_ms;
+    client->send(std::move(greeting),
+                 lifetime_.guard([this, from, welcome, respond](const ServiceResult& result) {
+                     const std::string why =
+                         refusal_of_version(result, "node " + std::to_string(from));
+                     respond(why.empty() ? welcome : JSONResponse::error(409, why));
+                 }));
+}
+
+std::string RaftHandler::refusal_of_version(const ServiceResult& greeted,
+                                            const std::string& name) const {
+    if (!greeted.ok() || greeted.response.status != 200) return "";
+    const auto answer = try_parse_json(greeted.response.body);
+    std::string why = answer.is_object() ? node_.refusal_of_version(answer, name) : "";
+    if (!why.empty()) service_logger("raft")->error("{}", why);
+    return why;
 }
 
 // ---- for operators -----------------------------------------------------------------------------
@@ -239,6 +266,8 @@ void RaftHandler::call_back(const JoinRequest& request, const Responder& respond
                              "where the others reach it"));
                 return;
             }
+            const std::string why = refusal_of_version(result, "the node at " + request.url);
+            if (!why.empty()) return respond(JSONResponse::error(409, why));
             set_own_address(request, respond);
         }));
 }

@@ -34,6 +34,8 @@ class RaftHandler : public JSONRequestHandler {
     void take_messages(const JSONRequest& request, const Responder& respond);
     void watch(const JSONRequest& request, const Responder& respond);
     void hello(const JSONRequest& request, const Responder& respond);
+    // Logs and returns it, if the node that was greeted is too old; else "".
+    std::string refusal_of_version(const ServiceResult& greeted, const std::string& name) const;
     Response status(const JSONRequest& request);
     Response members(const JSONRequest& request);
     Response removed(const JSONRequest& request);

@@ -148,7 +148,8 @@ void RaftNode::start() {
     if (settings_.peers.size() <= 1) return begin_alone();
     if (is_replacement(storage_)) return join_as_replacement();
     bootstrap_ = std::make_unique<Bootstrap>(scheduler_, links_, caller_headers(), identity_,
-                                             settings_.peers, settings_.version);
+                                             settings_.peers, settings_.version,
+                                             std::bind_front(&RaftNode::refusal_of_version, this));
     bootstrap_->start([this](const Place& place) { begin_later(place); },
                       [this](const std::string& why) { fail(why); });
 }
@@ -502,6 +503,12 @@ Response RaftNode::greet(const nlohmann::json& greeting, const std::string& peer
         search_->add_found(answer);
     }
     return JSONResponse(200, answer);
+}
+
+std::string RaftNode::refusal_of_version(const nlohmann::json& answer,
+                                         const std::string& name) const {
+    const bool is_older = answer.value("version", std::uint8_t{0}) < settings_.oldest_version;
+    return is_older ? settings_.older_refusal(name) : "";
 }
 
 const Member* RaftNode::member_with_disk(const std::string& disk_id) const {

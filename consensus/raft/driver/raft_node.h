@@ -39,6 +39,10 @@ struct NodeSettings {
     std::uint64_t snapshot_interval_entries = 200'000;
     // Of the commands that the reader of the log knows; see founders_version().
     std::uint8_t version = 0;
+    // A node with a lower version is refused, with the text that `older_refusal` gives for its
+    // name.
+    std::uint8_t oldest_version = 0;
+    std::function<std::string(const std::string& node)> older_refusal = {};
     bool is_dedicated = false;  // see RaftDriver::Options
 };
 
@@ -94,6 +98,9 @@ class RaftNode : public LogNode {
     // The answer to POST /raft/hello: 200 with the identity of this node, or the refusal.
     // `peer` is the caller's host. Throws std::runtime_error for an invalid greeting.
     Response greet(const nlohmann::json& greeting, const std::string& peer);
+    // The refusal of the node that has answered POST /raft/hello in this way, if its version is too
+    // low; else "".
+    std::string refusal_of_version(const nlohmann::json& answer, const std::string& name) const;
     // This node was removed from the cluster.
     void end_removed(const std::string& why);
     // The member with this disk, or null.

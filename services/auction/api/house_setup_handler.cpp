@@ -161,7 +161,6 @@ class HouseSetupHandler : public JSONRequestHandler {
             require_caught_up(house_);
             if (attempt == setup_attempts)
                 co_return JSONResponse::unavailable("people keep changing");
-            if (!state().can_change) throw HTTPError(409, "not all nodes are upgraded yet");
             ChangeSetup command = present_setup();
             std::vector<Attachment> records = edit(command);
             if (command == present_setup()) co_return no_content();

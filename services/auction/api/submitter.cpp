@@ -47,12 +47,10 @@ void complete_action(Action& action, AccessMode mode, AuctionHouse& house) {
         create = std::get_if<CreateAuction>(&prepare->action);
     }
     if (create == nullptr) return;
-    create->needs_account =
-        mode == AccessMode::accounts && house.rules_version() >= Command::rules_with_people;
+    create->needs_account = mode == AccessMode::accounts;
     if (!create->rules) return;
     create->seed = house.host().random_bytes(limits::seed_bytes);
-    create->rules->new_leaders_extend =
-        create->rules->soft_close && house.rules_version() >= Command::rules_with_sales;
+    create->rules->new_leaders_extend = create->rules->soft_close.has_value();
 }
 
 // True for a bidder whose limit is 0. Anybody can create such an account, so its refused bids and
@@ -173,14 +171,6 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
     // auction has learned another spelling of the name since.
     if (mode == AccessMode::open && auction != nullptr) {
         use_known_spelling(command.action, *auction, house_.live());
-    }
-    // `competes` needs the new format. During an upgrade it is cleared if no other bidder leads, so
-    // that only an award that really competes must wait for the upgrade.
-    auto* const correct = std::get_if<CorrectAuction>(&command.action);
-    if (correct != nullptr && auction != nullptr &&
-        house_.rules_version() < Command::rules_with_strict_corrections) {
-        const std::string leader = is_over(auction->status) ? "" : auction->highest_bidder();
-        if (leader.empty() || leader == correct->bidder) correct->competes = false;
     }
     use_names_on_lot(command.action, auction, book.accounts());
     const bool is_house = caller.number == house_account;

@@ -31,7 +31,6 @@ std::optional<SetupState> Attachments::setup_state() const {
     return SetupState{.setup = book().accounts().setup(),
                       .sealed = std::string(sealed_secrets_in(record_of(house_account))),
                       .awaits_sealed = lacks_record_of(house_account),
-                      .can_change = house_.rules_version() >= Command::rules_with_house_setup,
                       .is_durable = is_durable_};
 }
 

@@ -27,7 +27,6 @@ HTTPError try_again(const std::string& why) {
 
 HTTPError people_error(SubmitError error) {
     if (error == SubmitError::lost) return {504, "the change may or may not have been stored"};
-    if (error == SubmitError::old_node) return try_again("not all nodes are upgraded yet");
     return try_again("the change cannot be stored at the moment");
 }
 
@@ -154,7 +153,7 @@ Task<> People::keep_reporting_nameless() {
 // The outcome needs no check, because an account stays on the list until the book agrees.
 void People::report_nameless() {
     const AuctionBook& book = house_.live().book();
-    if (book.rules_version() < Command::rules_with_separate_receipts || !is_complete()) return;
+    if (!is_complete()) return;
     ChangePeople report{book.accounts().people_version()};
     for (auto next = unreported_.begin();
          next != unreported_.end() && report.changes.size() < limits::max_changed_people;) {
@@ -179,9 +178,6 @@ Task<> People::write_batch() {
     const bool knows_all = co_await when_complete();
     std::optional<HTTPError> refusal;
     if (!knows_all) refusal = people_are_missing();
-    if (house_.rules_version() < Command::rules_with_people) {
-        refusal = people_error(SubmitError::old_node);
-    }
     if (!house_.is_caught_up_owner()) refusal = people_error(SubmitError::no_leader);
     if (refusal) {
         is_writing_ = false;
@@ -303,15 +299,12 @@ void People::add_record(Batch& batch, AccountNumber account, const json& person,
         std::to_string(batch.command.version + 1) + ' ' +
         base64url(house_.host().random_bytes(limits::salt_bytes)) + ' ' + json_text(person)));
     batch.bytes += batch.records.back().bytes->size();
-    const bool reports_names = house_.rules_version() >= Command::rules_with_separate_receipts;
-    const bool has_moved =
-        account != house_account &&
-        house_.rules_version() >= Command::rules_with_parcel_addresses &&
-        text_member(person, "address") != text_member(stored(account), "address");
+    const bool has_moved = account != house_account && text_member(person, "address") !=
+                                                           text_member(stored(account), "address");
     batch.command.changes.push_back({.account = account,
                                      .record = batch.records.back().sha256,
                                      .has_new_address = has_new_address,
-                                     .lacks_name = reports_names && lacks_name(person),
+                                     .lacks_name = lacks_name(person),
                                      .has_new_postal_address = has_moved});
 }
 
@@ -319,11 +312,8 @@ json People::changed_person(const Change& change) {
     const AccountTable& accounts = house_.live().book().accounts();
     const Account* const account = accounts.find(change.account);
     const bool exists = account != nullptr && account->state != AccountState::deleted;
-    // The first log entry in the format with people records how many accounts already exist. If
-    // there is no such entry yet, this change may become it, so all accounts count as older.
-    const bool has_counted = house_.live().book().rules_version() >= Command::rules_with_people;
-    const AccountNumber last_older = has_counted ? accounts.older_accounts() : accounts.last();
-    if (change.is_older && (!exists || account->has_record() || change.account > last_older)) {
+    if (change.is_older &&
+        (!exists || account->has_record() || change.account > accounts.older_accounts())) {
         return of(change.account);
     }
     if (account == nullptr) throw HTTPError(404, "account not found");
@@ -337,9 +327,6 @@ json People::changed_person(const Change& change) {
     }
     if (change.correction && is_staff(account->rights.role)) {
         throw HTTPError(403, "an address of the staff cannot be corrected");
-    }
-    if (change.correction && house_.rules_version() < Command::rules_with_corrected_emails) {
-        throw people_error(SubmitError::old_node);
     }
     json person = change.correction ? corrected_person(of(change.account), *change.correction)
                                     : patched_person(of(change.account), change.patch);

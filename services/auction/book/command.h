@@ -560,8 +560,8 @@ struct Command {
     // 13: shorter journals in snapshots
     // From 17 on it is the version of the format (format/version.h).
     static constexpr std::uint8_t current_rules_version = format_version;
-    // Nodes with these rules can be in a cluster with nodes of this version.
-    static constexpr std::uint8_t oldest_rules_in_cluster = 7;
+    // Those of the previous release. Older nodes are refused, so no new command has older rules.
+    static constexpr std::uint8_t oldest_rules_in_cluster = 35;
     static constexpr std::uint8_t rules_with_receipts = 4;
     static constexpr std::uint8_t rules_with_conditions = 5;
     static constexpr std::uint8_t rules_with_records = 6;
@@ -575,7 +575,6 @@ struct Command {
     static constexpr std::uint8_t rules_with_packing = 19;  // of keys, bids and acts
     static constexpr std::uint8_t rules_with_large_sales = 20;
     static constexpr std::uint8_t rules_with_complete_documents = 21;
-    static constexpr std::uint8_t rules_with_paddles = 21;
     static constexpr std::uint8_t rules_with_strict_corrections = 21;
     static constexpr std::uint8_t rules_with_stored_ledgers = 21;
     static constexpr std::uint8_t rules_with_gift_receipts = 22;
@@ -586,7 +585,6 @@ struct Command {
     static constexpr std::uint8_t rules_with_long_profiles = 24;
     static constexpr std::uint8_t rules_with_saved_cards = 25;
     static constexpr std::uint8_t rules_with_signed_receipts = 26;
-    static constexpr std::uint8_t rules_with_house_setup = 27;
     static constexpr std::uint8_t rules_with_allocated_payments = 28;
     static constexpr std::uint8_t rules_with_card_states = 28;
     static constexpr std::uint8_t rules_with_absorbed_discounts = 28;
@@ -595,11 +593,8 @@ struct Command {
     static constexpr std::uint8_t rules_with_marked_copies = 28;
     static constexpr std::uint8_t rules_with_bill_marks = 29;
     static constexpr std::uint8_t rules_with_restore_wait = 29;
-    static constexpr std::uint8_t rules_with_request_notes = 30;
     static constexpr std::uint8_t rules_with_refund_messages = 30;  // and those about disputes
-    static constexpr std::uint8_t rules_with_corrected_emails = 31;
     static constexpr std::uint8_t rules_with_ordered_revocations = 32;
-    static constexpr std::uint8_t rules_with_codes = 32;
     static constexpr std::uint8_t rules_with_seats = 33;  // and purchases, and tickets' mails
     static constexpr std::uint8_t rules_with_invoiced_charges = 31;
     static constexpr std::uint8_t rules_with_undone_payments = 32;
@@ -608,7 +603,6 @@ struct Command {
     static constexpr std::uint8_t rules_with_kept_deadlines = 34;  // of decided transactions
     static constexpr std::uint8_t rules_with_one_allocation = 35;
     static constexpr std::uint8_t rules_with_acts = 35;  // of the desk; see invoices/undoing.h
-    static constexpr std::uint8_t rules_with_parcel_addresses = 35;
     static constexpr std::uint8_t rules_with_offset_gifts = 35;
     static constexpr std::uint8_t rules_with_archived_raised = 35;
     static constexpr std::uint8_t rules_with_event_ends = 35;  // and guests who are coming

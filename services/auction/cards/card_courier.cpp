@@ -99,14 +99,6 @@ std::int64_t CardCourier::unix_us() const {
     return book().public_clock().at(house_.clock().now_us());
 }
 
-bool CardCourier::has_dated_cards() const {
-    return house_.rules_version() >= Command::rules_with_dated_cards;
-}
-
-bool CardCourier::has_card_states() const {
-    return house_.rules_version() >= Command::rules_with_card_states;
-}
-
 bool CardCourier::is_waiting() const {
     return book().last_restore().is_waiting;
 }
@@ -253,7 +245,7 @@ void CardCourier::plan() {
     if (is_owner) {
         auto last_us = static_cast<std::uint64_t>(cards().last_change_us);
         // The search lists the cases too, and logs them in their order among the payments.
-        const bool is_searching = cards().unsearched && has_dated_cards();
+        const bool is_searching = cards().unsearched.has_value();
         if (cards().first_checkout_us != 0 && !is_searching) want(cases_job, last_us);
         open_pages_ = 0;
         note_served_buyers();
@@ -280,7 +272,7 @@ void CardCourier::plan() {
         has_test_cards_ =
             settings().is_live() && (has_test_cards_ || !was_owner_) && saved.has_test_cards();
         if (has_test_cards_) want(live_job, 0);
-        if (has_card_states()) want_card_checks();
+        want_card_checks();
         want(changes_job, last_us);
         if (is_searching) want(search_job, 0);
     } else {

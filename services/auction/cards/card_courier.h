@@ -34,10 +34,6 @@ class CardCourier {
     // Calls that are under way finish with the previous settings.
     void set_settings(StripeSettings settings);
     bool is_on() const { return !settings().secret_key.empty(); }
-    // Guests can save cards, and pay for orders at once.
-    bool takes_saved_cards() const {
-        return is_on() && house_.rules_version() >= Command::rules_with_saved_cards;
-    }
     // Empty unless this node owns the log.
     CardStatus status() const;
     // The steady time until which a request that begins now may wait for Stripe.
@@ -94,8 +90,6 @@ class CardCourier {
     const AuctionBook& book() const { return house_.live().book(); }
     const CardTable& cards() const { return book().billing().cards(); }
     std::int64_t unix_us() const;
-    bool has_dated_cards() const;
-    bool has_card_states() const;
     // The house waits after a restore. It may be a trial, beside the house that guests still use.
     bool is_waiting() const;
 

@@ -338,24 +338,8 @@ bool CardCourier::prepare(CardFact& fact) const {
         const FoundMoney* const found = cards().found_with(fact.payment);
         if (found != nullptr) fact.sale_id = found->sale_id;
     }
-    if (house_.rules_version() < Command::rules_with_bill_marks) fact.marks.reset();
-    if (!has_dated_cards()) {
-        // Format 21 would record an amount in another currency as if it were in the sale's. Such
-        // facts, and the kinds that this format lacks, are not logged until the upgrade.
-        const Sale* const sale = book().sales().find(fact.sale_id);
-        if (fact.kind > CardFact::Kind::dispute ||
-            (sale != nullptr && fact.currency && fact.currency != sale->details.currency)) {
-            return false;
-        }
-        fact = {fact.sale_id, fact.kind,  fact.key,    fact.id,
-                fact.payment, fact.units, fact.status, fact.text};
-    }
-    if (!has_card_states()) {
-        fact.decline_code.clear();
-        fact.card_state.reset();
-    }
-    if (fact.is_charge && !takes_saved_cards()) return false;
-    return cards().is_changed_by(fact, has_dated_cards(), book().accounts().cards());
+    if (fact.is_charge && !is_on()) return false;
+    return cards().is_changed_by(fact, /*is_dated=*/true, book().accounts().cards());
 }
 
 // Logs the facts one at a time, starting with the last, because Stripe lists the newest first.

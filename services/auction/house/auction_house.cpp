@@ -81,6 +81,16 @@ bool AuctionHouse::is_caught_up_owner() const {
     return log_ != nullptr && log_->is_owner() && applied_epoch_ == log_->epoch();
 }
 
+bool AuctionHouse::is_current() const {
+    return is_current_ && (!has_older_format() || !log_->is_owner());
+}
+
+// An empty book has no format yet.
+bool AuctionHouse::has_older_format() const {
+    const std::uint8_t format = live_.book().rules_version();
+    return format != 0 && format < Command::oldest_rules_in_cluster;
+}
+
 SubmitError AuctionHouse::not_caught_up() const {
     return is_caught_up_owner() ? SubmitError::none : refusal_of(log_->append_error());
 }
@@ -153,15 +163,10 @@ void AuctionHouse::submit(Command command, Done done) {
         done(SubmitError::old_node, nullptr);
         return;
     }
-    // Before there were accounts, a caller was a name.
-    if (command.rules_version < Command::rules_with_accounts) command.caller.reset();
-    if (command.rules_version < Command::rules_with_ordered_revocations) command.if_credential = 0;
     const bool needs_key =
         live_.book().receipt_keys().empty() || command.action.is<AddReceiptKey>();
     command.key_secret.clear();
-    if (needs_key && command.rules_version >= Command::rules_with_signed_receipts) {
-        command.key_secret = host_.random_bytes(limits::seed_bytes);
-    }
+    if (needs_key) command.key_secret = host_.random_bytes(limits::seed_bytes);
     const std::int64_t now_us = scheduler().now_us();
     command.time_us =
         mutated("stamps_by_wall_clock") ? host_.wall_clock_us() : clock_.to_log_us(now_us);
@@ -446,6 +451,8 @@ void AuctionHouse::tick() {
     if (!expiry_) return;
     clock_timer_ = scheduler().call_after_ms(tick_ms, [this] { tick(); });
     note_service();
+    // Any command gives the book its format. This one has no other effect than every command has.
+    if (has_older_format()) submit({.action = AddReceiptKey()}, [](SubmitError, const Outcome*) {});
     clock_watch_->check();
     watch_time();
 }

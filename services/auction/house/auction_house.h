@@ -70,7 +70,8 @@ class AuctionHouse : public StateMachine {
         // applies the command and the other nodes the record, so the two must be equal.
         std::function<void(const Command&, std::string_view record)> check_record = {};
         // While it returns true, an owner takes no command and ends no auction, because other
-        // nodes may still correct clock(). Call owner_changed() when that is over.
+        // nodes may still correct clock(), or turn out to be too old. Call owner_changed() when
+        // that is over.
         std::function<bool()> waits_for_time = [] { return false; };
         // See OutageWatch.
         bool has_own_gateway = false;
@@ -128,8 +129,10 @@ class AuctionHouse : public StateMachine {
     // The refusal for a request that must see every acknowledged command, for example to know
     // which credentials are valid; `none` if this process is_caught_up_owner().
     SubmitError not_caught_up() const;
-    // The book has every command that was acknowledged before this process started.
-    bool is_current() const { return is_current_; }
+    // The book has every command that was acknowledged before this process started. If it was
+    // written by a release before the previous one, the log's owner has also appended a command in
+    // a newer format, so that no request meets the older rules.
+    bool is_current() const;
     // The first entry that this process has applied in the present epoch. For an owner that has
     // caught up, this is where its ownership began.
     struct EpochStart {
@@ -193,6 +196,7 @@ class AuctionHouse : public StateMachine {
     void apply_command(const LogEntry& entry, std::unique_ptr<Submission> own);
     void log_new_heads();
     void confirm_current();
+    bool has_older_format() const;
     std::int64_t results_held_until_us() const;
     void keep_served(const ServedTimes& times);
     // See OutageWatch::note_service(). False if no command may be appended now.

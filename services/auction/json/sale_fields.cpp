@@ -155,11 +155,6 @@ class SaleWriter : public JSONObject {
         if (unix_us != 0) return time(name, unix_us);
         null(name);
     }
-    // Its absence tells the page that the cluster would refuse this field and others of its format.
-    void end_if_known(const char* name, std::int64_t unix_us) {
-        if (unix_us != 0 || view.rules_version >= Command::rules_with_event_ends)
-            time_or_null(name, unix_us);
-    }
     void units_or_null(const char* name, std::int64_t units) {
         if (units != 0) return append_units(begin(name), units, sale.details.currency);
         null(name);
@@ -370,7 +365,7 @@ constexpr std::array all_sale_fields{
     resettable<&Announcement::starts_at_us, &EditSale::starts_at_us, &Field::time_us,
                &SaleWriter::time_or_null>("starts_at"),
     resettable<&SaleDetails::ends_at_us, &EditSale::ends_at_us, &Field::time_us,
-               &SaleWriter::end_if_known>("ends_at"),
+               &SaleWriter::time_or_null>("ends_at"),
     resettable<&Announcement::goal_units, &EditSale::goal_units, read_positive_units,
                &SaleWriter::units_or_null>("goal"),
     SaleField{"has_description", write_has_description},

@@ -27,9 +27,8 @@ struct SaleView {
     const AuctionBook& book;
     SaleExtent extent = SaleExtent::whole;
     bool is_for_staff = false;
-    bool takes_cards = false;        // the house is set up for saved cards
-    std::int64_t unix_us = 0;        // the present time
-    std::uint8_t rules_version = 0;  // of new commands
+    bool takes_cards = false;  // the house is set up for saved cards
+    std::int64_t unix_us = 0;  // the present time
     // A copy of the sale, if its ledger was read from the archive.
     const Sale* with_ledger = nullptr;
 };

@@ -199,7 +199,7 @@ void HouseSettings::change_own_values(const SettingValues& values) {
 // when the cluster's secret is replaced.
 void HouseSettings::move_own_values() {
     const bool seals = needs_sealing_ && parts_.node != nullptr && parts_.node->leads();
-    const bool is_possible = state_.is_durable && state_.can_change && !state_.awaits_sealed;
+    const bool is_possible = state_.is_durable && !state_.awaits_sealed;
     if ((has_moved_ && !seals) || is_moving_ || is_restarting_ || !is_possible) return;
     try {
         const SavedSetup saved = SavedSetup::read(parts_.settings.data_dir);

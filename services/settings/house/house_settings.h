@@ -84,7 +84,7 @@ class HouseSettings {
     OpenedSetup opened_;
     bool has_state_ = false;
     bool needs_sealing_ = false;
-    // The auction service has refused the last read: it has another secret, or is of release 0.5.
+    // The auction service has refused the last read, because it has another secret.
     bool is_refused_ = false;
 
     SettingValues house_;       // the values of opened_, once its secrets have arrived

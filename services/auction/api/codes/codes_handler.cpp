@@ -66,8 +66,7 @@ class CodesHandler : public JSONRequestHandler {
         const std::string link = text_member(object, "link");
         const std::string digits = link.empty() || is_of_staff(object) ? "" : random_digits();
         const std::string challenge = base64url(house_.host().random_bytes(secret_bytes));
-        const bool is_added = house_.rules_version() >= Command::rules_with_codes &&
-                              codes().add(challenge, {text_member(object, "mailbox"), digits, link},
+        const bool is_added = codes().add(challenge, {text_member(object, "mailbox"), digits, link},
                                           house_.scheduler().now_us());
         if (!is_added) return JSONResponse(200, nlohmann::json::object());
         return JSONResponse(200, {{"challenge", challenge}, {"code", digits}});

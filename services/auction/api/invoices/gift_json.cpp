@@ -18,8 +18,8 @@ namespace gavel::auction {
 namespace {
 
 // Writes the gift receipts of one buyer. A ledger may not store receipts yet if it is in the
-// archive, or if the cluster is being upgraded. In that case, the receipt of a settled invoice is
-// computed on demand, with the current names.
+// archive. In that case, the receipt of a settled invoice is computed on demand, with the current
+// names.
 class ReceiptWriter {
   public:
     ReceiptWriter(const Sale& sale, const Party& buyer, const InvoiceContext& context)

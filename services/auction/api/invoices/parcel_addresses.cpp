@@ -18,9 +18,7 @@ constexpr const char* parcel_addresses_member = "parcel_addresses";
 
 // The key is random, so the log reveals nothing about an address after it was erased.
 Task<std::string> keep_parcel_address(AuctionHouse* house, People* people, AccountNumber account) {
-    if (account == house_account || house->rules_version() < Command::rules_with_parcel_addresses) {
-        co_return "";
-    }
+    if (account == house_account) co_return "";
     co_await people->require_complete();
     const AccountNumber holder = house->live().book().accounts().holder_of(account);
     const nlohmann::json person = people->of(holder);

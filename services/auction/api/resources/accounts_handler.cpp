@@ -549,10 +549,7 @@ class AccountsHandler : public JSONRequestHandler {
                                                       AccountNumber number) const {
         const auto count = Fields(object).find("revocations");
         const Account* const account = accounts().find(number);
-        if (!count || account == nullptr ||
-            house_.rules_version() < Command::rules_with_ordered_revocations) {
-            return std::nullopt;
-        }
+        if (!count || account == nullptr) return std::nullopt;
         if (count->value != account->revocations) {
             throw HTTPError({410, "link_used"}, used_link_message);
         }
@@ -582,16 +579,14 @@ class AccountsHandler : public JSONRequestHandler {
                                  add.account != house_account && object.contains("lifetime_s");
         add.lifetime_us = read_lifetime_us(
             object, is_link && !is_recovery ? limits::max_link_seconds : limits::max_token_seconds);
-        if (house_.rules_version() >= Command::rules_with_people) {
-            add.replaces_links = is_link && add.account != house_account &&
-                                 object.value("replaces_links", json()) == true;
-            add.is_for_bidding =
-                caller.is_for_bidding || is_weak(text_member(object, "proof"), add.account);
-        }
+        add.replaces_links = is_link && add.account != house_account &&
+                             object.value("replaces_links", json()) == true;
+        add.is_for_bidding =
+            caller.is_for_bidding || is_weak(text_member(object, "proof"), add.account);
         // The house makes a link after a proof, and a session passes its own on to further devices.
         add.is_from_code = caller.is_from_code || text_member(object, "proof") == "code";
         add.is_proved =
-            !add.is_from_code && house_.rules_version() >= Command::rules_with_saved_cards &&
+            !add.is_from_code &&
             (caller.number == house_account ? !text_member(object, "proof").empty()
                                             : caller.is_proved && add.account == caller.number);
         const auto render = [id = id_of(add.sha256)](const Outcome&) {

@@ -561,8 +561,7 @@ class InvoicesHandler : public JSONRequestHandler {
         if (tax) add.tax = read_percent(*tax);
         add.text = read_invoice_text(fields, "text");
         add.notifies = asks_to_notify(request);
-        add.has_no_rate = kind == LineKind::discount && !tax && !names_line &&
-                          house_.rules_version() >= Command::rules_with_gift_receipts;
+        add.has_no_rate = kind == LineKind::discount && !tax && !names_line;
         const Sale& sale = sale_in(request);
         if (kind == LineKind::shipping && is_active_staff(caller_of(request)) &&
             is_parcel_due(delivery_state(sale, sale.ledger.party(PartyId::of(party))))) {

@@ -91,11 +91,9 @@ class PeopleHandler : public JSONRequestHandler {
     // ---- Reading --------------------------------------------------------------------------------
 
     Response read_state(const JSONRequest&) {
-        const AccountTable& accounts = book().accounts();
-        const bool has_begun = book().rules_version() >= Command::rules_with_people;
+        // Release 0.7 requires `can_store`.
         return JSONResponse(
-            200, {{"can_store", house_.rules_version() >= Command::rules_with_people},
-                  {"awaits_older", has_begun ? accounts.awaits_people() : accounts.last() > 0}});
+            200, {{"can_store", true}, {"awaits_older", book().accounts().awaits_people()}});
     }
 
     Task<Response> read(JSONRequest request) {

@@ -113,8 +113,8 @@ class ReceiptsHandler : public JSONRequestHandler {
         ReceiptWriter writer(*auction, std::move(names), house_.log_id(),
                              generations.empty() ? "" : generations.rbegin()->second);
         const auto archived = house_.live().archived(id);  // null if the lot is in the book
-        // There is no key yet if the house has logged no command since its upgrade, so add one
-        // first.
+        // There is no key yet if the house has logged no command since an old backup was restored,
+        // so add one first.
         if (book().receipt_keys().empty()) {
             const AddReceiptKey first_key{};
             const LogResult added = co_await submit_command(house_, first_key);

@@ -27,9 +27,6 @@ class RequestsHandler : public JSONRequestHandler {
             throw HTTPError(503, "this node's keys may be out of date, try again",
                             {{"Retry-After", "1"}});
         }
-        if (house_.rules_version() < Command::rules_with_request_notes) {
-            throw HTTPError(404, "requests cannot be noted until all nodes are upgraded");
-        }
         return find_account(request.caller(), house_.live().book().accounts(),
                             house_.clock().now_us());
     }

@@ -64,12 +64,8 @@ class SalesHandler : public JSONRequestHandler {
     const SaleTable& sales() const { return book().sales(); }
     SaleView view_of(SaleExtent extent, bool is_for_staff) const {
         AuctionHouse& house = submitter_.house();
-        return {book(),
-                extent,
-                is_for_staff,
-                courier_.takes_saved_cards(),
-                book().public_clock().at(house.clock().now_us()),
-                house.rules_version()};
+        return {book(), extent, is_for_staff, courier_.is_on(),
+                book().public_clock().at(house.clock().now_us())};
     }
 
     void create_sale(const JSONRequest& request, const Responder& respond) {

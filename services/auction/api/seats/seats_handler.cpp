@@ -89,9 +89,6 @@ class SeatsHandler : public SeatRoutes {
         const SeatScope scope = scope_of(wanted.action);
         Action action = wanted.action;
         authorize(action, caller, AccessMode::accounts, house_.live().book(), nullptr);
-        if (house_.rules_version() < first_rules_version(action)) {
-            co_return answer_for(SubmitError::old_node);
-        }
         // The request without its body, because the log of a cluster keeps a hash of the body,
         // with which a guessed name could be confirmed.
         JSONRequest keys(request.method(), request.target(), "", request.headers());
