@@ -404,8 +404,7 @@ Document sales_document(const Site& site, const json& list) {
             .append(escaped(when_and_where(site, *sale)))
             .append("</span></li>\n");
     }
-    // A node of an earlier release omits this member, so assume that such lots exist.
-    if (list.value("has_lots_without_sale", json(true)) == true) {
+    if (list.value("has_lots_without_sale", false)) {
         content += "<li>" + link(std::string("sales/") + without_sale, sale_name(site, nullptr)) +
                    "</li>\n";
     }

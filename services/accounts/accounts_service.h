@@ -53,7 +53,6 @@ namespace gavel::accounts {
 //   GET /backup                       a copy of the database, without deleted content
 //   /mails/server, /mails/test, /unsubscribe/<key>, /push, GET /audit: as below /api
 //   PUT /sign_in/<account>, POST /messages: for a cluster that still has release 0.2
-//   POST /mails/backup: for a backup service of release 0.6
 class AccountsService : public JSONRequestHandler {
   public:
     // Calls back with true once the process has read the settings of the house, or with false if it

@@ -217,19 +217,18 @@ class BackupRun {
         throw std::runtime_error("the server deletes entries during the backup; try again later");
     }
 
-    // Returns the entry at which the book names them; nothing for a server of release 0.2.
-    std::optional<std::uint64_t> copy_people() {
+    // Returns the entry at which the book names them.
+    std::uint64_t copy_people() {
         const std::string name = new_name("people", ".txt");
         const auto people = origin_.copy_people(folder_.path_of(name));
-        if (!people) return std::nullopt;
         backup_.copies["people"] = folder_.describe(name);
-        has_exact_records_ = people->is_exact;
-        return people->index;
+        has_exact_records_ = people.is_exact;
+        return people.index;
     }
 
-    // Copies the entries up to `last`, or all. Begins with the last command that the backup has: it
-    // shows whether the log is still the same. False if no node has the next entries.
-    bool copy_log(std::optional<std::uint64_t> last) {
+    // Copies the entries up to `last`. Begins with the last command that the backup has: it shows
+    // whether the log is still the same. False if no node has the next entries.
+    bool copy_log(std::uint64_t last) {
         LogPoint point = backup_.before_last_command;
         BackupLogWriter writer(folder_, backup_);
         const LogPoint old_end = backup_.end;
@@ -239,19 +238,18 @@ class BackupRun {
                 writer.finish();
                 return false;
             }
-            if (!last) last = page->last_index;
-            if (std::min(*last, page->last_index) < std::max(old_end.index, before_.end.index)) {
+            if (std::min(last, page->last_index) < std::max(old_end.index, before_.end.index)) {
                 refuse_folder("has entries that the server lacks");
             }
             read_entries(page->bytes, [&](const BackupEntry& entry) {
-                if (entry.index > *last) return;
+                if (entry.index > last) return;
                 point.pass(entry);
                 if (point.index == old_end.index && point.hash != old_end.hash) {
                     refuse_folder("contains log entries that differ from the server's");
                 }
                 if (point.index > backup_.end.index) writer.add(entry);
             });
-        } while (point.index < *last);
+        } while (point.index < last);
         writer.finish();
         return true;
     }

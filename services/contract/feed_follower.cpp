@@ -69,7 +69,7 @@ void FeedFollower::on_result(ServiceResult result, bool is_book) {
                                  }));
     }
     if (is_unavailable) return lost_contact(failure());
-    reads_whole_feed_ |= is_book && (status == 204 || status == 404);
+    reads_whole_feed_ |= is_book && status == 204;
     try {
         if (status == 200 && is_book) {
             on_book_page(parse_book_page(result.response.body));

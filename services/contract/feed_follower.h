@@ -93,7 +93,7 @@ class FeedFollower {
     Headers page_headers_;
     FeedParts parts_;
     Generations generations_;        // of the last page
-    bool reads_whole_feed_ = false;  // it is short, or the service has an earlier version
+    bool reads_whole_feed_ = false;  // it is short
     bool connected_ = false;
     std::uint64_t head_ = 0;  // the feed's last index, as of the last page
     bool is_failure_logged_ = false;

@@ -25,11 +25,7 @@ std::optional<FeedPage> FeedParts::add(FeedPage page, const Headers& headers) {
             throw std::runtime_error("the node lacks the rest of an entry's events");
         }
         // The parts of an entry always arrive as JSON, so the page owns its events.
-        for (Event& event : page.events.owned()) {
-            // A node of an earlier release sends the whole entry.
-            const bool is_known = event.index == before->index + 1 && event.n < next_n_;
-            if (!is_known) before->events.push_back(std::move(event));
-        }
+        for (Event& event : page.events.owned()) before->events.push_back(std::move(event));
         page.events = std::move(before->events);
     }
     if (!next) return page;

@@ -146,10 +146,6 @@ void MailCourier::note(const PendingMail& mail, const ServiceResult& result) {
         paused_until_us_ = parts_.host.loop().now_us() + answer.value("pause_us", courier_pause_us);
     }
     attempted_.push_back({mail, attempt, parts_.host.wall_clock_us()});
-    // An accounts service of an earlier release leaves them out, so they get mails of their own.
-    if (result.response.status == 200 && !answer.value("encloses", false)) {
-        attempted_.back().mail.enclosed.clear();
-    }
     if (--open_calls_ == 0) return tasks_.add(record_attempts());
     if (attempted_.size() > 1) return;
     record_timer_ = parts_.host.loop().call_after_ms(limits::mail_record_delay_ms,

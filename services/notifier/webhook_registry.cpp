@@ -85,10 +85,7 @@ NoticeKinds kinds_of(const json& object) {
     return kinds;
 }
 
-// An earlier version reads `done_index`, and knows no `open` entries.
 json setting_of(const Webhook& webhook) {
-    const std::int64_t all_done =
-        webhook.open.empty() ? webhook.done_index : webhook.open.front() - 1;
     return json{{"url", webhook.url},
                 {"secret", webhook.secret},
                 {"old_secrets", old_secrets_json(webhook)},
@@ -96,8 +93,7 @@ json setting_of(const Webhook& webhook) {
                 {"created_us", webhook.created_us},
                 {"off_reason", webhook.off_reason},
                 {"failing_since_us", webhook.failing_since_us},
-                {"done_index", all_done},
-                {"done_except_open", webhook.done_index},
+                {"done_index", webhook.done_index},
                 {"open", webhook.open},
                 {"failed", webhook.failed ? json(*webhook.failed) : json()}};
 }
@@ -112,7 +108,6 @@ std::vector<Webhook> webhooks_in(const json& settings) {
         if (!name.starts_with(setting_prefix) && transport == 0) continue;
         // The accounts service creates the setting of a transport with `created_us` at most.
         json value = setting_of({});
-        value.erase("done_except_open");
         value.update(parse_json(setting.at("value").get<std::string>()));
         Webhook webhook;
         webhook.id = transport != 0 ? transport : std::stoll(name.substr(setting_prefix.size()));
@@ -123,6 +118,7 @@ std::vector<Webhook> webhooks_in(const json& settings) {
         webhook.created_us = value.at("created_us");
         webhook.off_reason = value.at("off_reason");
         webhook.failing_since_us = value.value("failing_since_us", std::int64_t{0});
+        // Releases up to 0.7 have stored it under the first name.
         webhook.done_index =
             value.value("done_except_open", value.at("done_index").get<std::int64_t>());
         webhook.open = value.value("open", std::vector<std::int64_t>());

@@ -132,9 +132,8 @@ nlohmann::json SetupReports::problems() const {
         return state.contains("failure") && !state["failure"].is_null();
     };
     const nlohmann::json& copy = speaking_for(setup_part::off_site).off_site;
-    // A process of release 0.6 reports only its last run.
     const bool needs_attention =
-        copy.contains("needs_attention") ? copy["needs_attention"] == true : has_failed(copy);
+        copy.contains("needs_attention") && copy["needs_attention"] == true;
     if (needs_attention || lacks_off_site_copier()) found.emplace("off_site_failing", "");
     if (copy.contains("is_forked") && copy["is_forked"] == true) {
         found.emplace("off_site_forked", "");

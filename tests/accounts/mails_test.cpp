@@ -92,7 +92,8 @@ TEST_CASE("a bill is a table in HTML, and has a line for each row in plain text"
 
 TEST_CASE("a gift receipt has columns for the payment, the value and the gift") {
     const nlohmann::json receipt = parse_json(R"({"currency": "EUR", "sale_name": "Gala",
-        "date": "2027-01-09", "house": {}, "discount": 0, "gift": 160, "lines": [
+        "date": "2027-01-09", "house": {}, "discount": 0, "gift": 160,
+        "goods_or_services": true, "lines": [
         {"kind": "item", "text": "Dinner", "amount": 50, "value": 40, "gift": 10},
         {"kind": "gift", "text": "Library", "amount": 150, "value": null, "gift": 150}]})");
     const Mail mail = gift_receipts_mail(head_for("en"), {receipt}, "LINK", "");

@@ -177,14 +177,12 @@ TEST_CASE("a view that fails in the middle of the book begins again without its 
 }
 
 TEST_CASE("a short feed is read from its beginning") {
-    for (const int status : {204, 404}) {  // 404: a service of an earlier version
-        Fixture f;
-        f.view.query = "bids=all";
-        f.auctions.answer(410, "");
-        f.scheduler.advance_ms(20);
-        f.auctions.answer(status, "");
-        CHECK(f.asked() == "/feed?after=0&wait_ms=0");
-    }
+    Fixture f;
+    f.view.query = "bids=all";
+    f.auctions.answer(410, "");
+    f.scheduler.advance_ms(20);
+    f.auctions.answer(204, "");
+    CHECK(f.asked() == "/feed?after=0&wait_ms=0");
 }
 
 TEST_CASE("pages are applied in order, each asked for where the last one ended") {

@@ -200,7 +200,7 @@ TEST_CASE("an operator's change reaches every machine, also while others are pub
     CHECK(other.store.webhooks().list().at(0).url == "https://example.com/");
 }
 
-TEST_CASE("an earlier version reads the settings, and this one reads its settings") {
+TEST_CASE("the setting that an earlier version has stored is read") {
     FakeSettings log;
     Machine machine(log);
     machine.add(7);
@@ -209,7 +209,6 @@ TEST_CASE("an earlier version reads the settings, and this one reads its setting
     machine.registry.publish_changes_soon();
     machine.scheduler.advance_ms(1'000);
     auto& value = log.settings["webhook-7"].first;
-    CHECK(parse_json(value)["done_index"] == 4);  // it would repeat entry 6, but forget none
     value = R"({"url":"https://example.com/","secret":")" + secret +
             R"(","kinds":31,"created_us":0,"off_reason":"","done_index":6})";
     ++log.index;

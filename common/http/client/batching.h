@@ -23,8 +23,7 @@
 // response has a message for each response (common/base/bytes.h). These may be in any order: each
 // begins with the position of its request, counted from 0.
 //
-// A service of another version may reject the batch. It then gets the requests one by one, so
-// services can be upgraded in any order.
+// A service that rejects the batch gets the requests one by one, so each has its own refusal.
 //
 // A response that is long or a stream is not in the batch, so that its reader does not delay the
 // others. In its place is a 303 whose Location has it for limits::service_timeout_ms.

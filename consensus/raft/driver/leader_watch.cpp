@@ -17,7 +17,6 @@ constexpr int probes_per_connection = 3;
 constexpr std::int64_t probe_again_ms = 50;
 constexpr std::int64_t watch_again_ms = 100;
 constexpr std::int64_t failed_watch_pause_ms = 1'000;
-constexpr std::int64_t unknown_route_pause_ms = 60'000;  // a leader of release 0.6 or earlier
 
 }  // namespace
 
@@ -51,9 +50,6 @@ void LeaderWatch::wait_ended(const ServiceResult& result) {
     if (result.ok() && result.response.status == 200) {
         probes_left_ = probes_per_connection;
         return after_ms(0, &LeaderWatch::wait_at_leader);
-    }
-    if (result.ok() && result.response.status == 404) {
-        return after_ms(unknown_route_pause_ms, &LeaderWatch::wait_at_leader);
     }
     if (result.failure == ServiceFailure::timed_out) probes_left_ = 0;
     const bool is_refused = result.ok() && result.response.status < 500;

@@ -23,6 +23,7 @@ constexpr std::int64_t push_lifetime_seconds = 6 * 3'600;
 
 Response delivery_answer(const char* result, const std::string& reason,
                          nlohmann::json further = nlohmann::json::object()) {
+    // A notifier of release 0.7 requires `encloses`.
     further.update({{"result", result}, {"reason", reason}, {"encloses", true}});
     return JSONResponse(200, further);
 }
@@ -52,7 +53,6 @@ DeliveryHandler::DeliveryHandler(Parts parts)
     route("POST", "/pushes", needing(Need::people), &DeliveryHandler::deliver_push);
     route("GET", "/mails/server", needing(Need::mail_server), &DeliveryHandler::describe_server);
     route("POST", "/mails/test", needing(Need::mail_server), &DeliveryHandler::send_test);
-    route("POST", "/mails/backup", needing(Need::mail_server), &DeliveryHandler::report_backup);
     route("POST", "/mails/reminders", needing(Need::mail_server), &DeliveryHandler::remind);
     route("POST", "/mails/reachable", needing(Need::mail_server), &DeliveryHandler::list_reachable);
     route("POST", "/messages", needing(Need::people), &DeliveryHandler::take_older_messages);
@@ -218,23 +218,6 @@ Task<Response> DeliveryHandler::send_test(JSONRequest request) {
     const bool is_sent = outcome.result == MailResult::sent;
     const std::string result = is_sent ? "the server has accepted the mail" : outcome.reason;
     co_return JSONResponse(200, {{"delivered", is_sent}, {"result", result}});
-}
-
-// Operators get this mail even if they have turned off the mails about lots.
-Task<Response> DeliveryHandler::report_backup(JSONRequest request) {
-    require_from_service(request);
-    mailer();
-    const auto account = parse_id(text_member(request.object(), "account"));
-    if (!account) throw bad_request("account must be like \"42\"");
-    const Holder holder = co_await parts_.directory.read(*account);
-    const House house = co_await parts_.directory.read_house();
-    Mail mail = backup_failure_mail(
-        {parts_.public_url, house.profile, holder.text("language"), "", house.logo},
-        text_member(request.object(), "reason"));
-    mail.to = holder.text("email");
-    if (mail.to.empty()) co_return delivery_answer("skipped", "there is no address");
-    mail.id = base64url(parts_.host.random_bytes(limits::salt_bytes));
-    co_return co_await send(std::move(mail));
 }
 
 }  // namespace gavel::accounts

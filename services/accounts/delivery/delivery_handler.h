@@ -59,7 +59,6 @@ class DeliveryHandler : public JSONRequestHandler {
 
     Response describe_server(const JSONRequest& request);
     Task<Response> send_test(JSONRequest request);
-    Task<Response> report_backup(JSONRequest request);
 
     const Parts parts_;
     bool has_outbox_ = false;

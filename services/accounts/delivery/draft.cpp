@@ -249,11 +249,9 @@ Task<> Draft::read_cost_of(std::string sale_id, std::vector<std::uint64_t> lot_i
                          "?level=linearizable&cost_of=";
     for (const std::uint64_t lot : lot_ids) target += std::to_string(lot) + ',';
     const json answer = co_await directory_.get(target);
-    if (answer.contains("cost")) {  // a node of an earlier release answers with the invoice
-        Money cost = money_of_sum(answer["cost"]);
-        for (const std::uint64_t lot : lot_ids) lots_[lot].owed = std::exchange(cost, {});
-    }
+    Money cost = money_of_sum(answer.at("cost"));
     for (const std::uint64_t lot : lot_ids) {
+        lots_[lot].owed = std::exchange(cost, {});
         lots_[lot].delivery = text_member(answer, "delivery");
         lots_[lot].card = card_to_charge_in(answer);
     }
@@ -305,12 +303,7 @@ void Draft::add_debts(const json& page) {
         }
     }
     for (const json& debt : page.value("debts", json::array())) {
-        if (const auto sale_id = parse_id(text_member(debt, "sale_id"))) {
-            sales_.insert(*sale_id);
-        } else {  // a node of an earlier release does not say which sale it is
-            debts_.push_back({0, debt.at("sale_name"), money_of_sum(debt.at("owed")),
-                              text_member(debt, "currency")});
-        }
+        if (const auto sale_id = parse_id(text_member(debt, "sale_id"))) sales_.insert(*sale_id);
     }
 }
 
@@ -324,8 +317,8 @@ Task<> Draft::read_invoices() {
         const json documents = std::exchange(invoice.at("documents"), {});
         for (const json& document : documents) {
             const json& number = document.at("number");
-            // A notifier of an earlier release sends no document numbers. In that case, mail the
-            // newest document.
+            // A notice that an earlier release has queued has no document number. In that case,
+            // mail the newest document.
             const bool is_meant =
                 numbers_.contains(0)
                     ? &document == &documents.back()
@@ -369,8 +362,8 @@ Task<> Draft::read_card_payment() {
     }
 }
 
-// There are no facts if the purchase was voided meanwhile, or if a node of an earlier release
-// answers. A payment by card is then confirmed from the invoice alone.
+// There are no facts if the purchase was voided meanwhile. A payment by card is then confirmed
+// from the invoice alone.
 Task<> Draft::read_event() {
     if (sales_.empty()) co_return;
     const std::string sale = sale_path(*sales_.begin());

@@ -34,13 +34,8 @@ std::string document_head(const Letterhead& head, const nlohmann::json& invoice,
                           const nlohmann::json& document) {
     const std::string from = day_text(head, document, "supplied_from");
     const std::string until = day_text(head, document, "supplied_until");
-    // A node of an earlier release has no `date` and `sale_name` in a document.
-    const std::string date = document.value(
-        "date",
-        local_time_text(document.at("issued_at").get<std::int64_t>(), head.time_zone, "%Y-%m-%d"));
-    std::string text = document_title(head, document) + ", " +
-                       document.value("sale_name", text_member(invoice, "sale_name")) + ", " +
-                       format_day(head.locale, date) + '\n';
+    std::string text = document_title(head, document) + ", " + text_member(document, "sale_name") +
+                       ", " + day_text(head, document, "date") + '\n';
     const std::string purpose = text_member(document, "purpose");
     const char* const relation = purpose == "cancellation"  ? "document.cancels"
                                  : purpose == "replacement" ? "document.replaces"
@@ -83,9 +78,8 @@ std::string receipt_title(const Letterhead& head, const nlohmann::json& receipt)
 // IRS Publication 1771 requires a statement about goods and services, even if the donor received
 // nothing in return.
 std::string goods_text(const Letterhead& head, const nlohmann::json& receipt) {
-    if (!receipt.contains("goods_or_services")) return "";  // an earlier release omits it
     return own_line(
-        head.say(receipt["goods_or_services"] == false ? "receipt.noGoods" : "receipt.goods"));
+        head.say(receipt.at("goods_or_services") == false ? "receipt.noGoods" : "receipt.goods"));
 }
 
 // `cells`: what it was for, the amount paid, the value received, and the gift.

@@ -211,12 +211,6 @@ Mail test_mail(const Letterhead& head) {
                             head.say("test.text", {{"url", head.public_url}}));
 }
 
-Mail backup_failure_mail(const Letterhead& head, const std::string& reason) {
-    return head.button_mail(head.say("backup.subject", {{"house", head.house}}),
-                            {head.say("backup.text", {{"reason", reason}}),
-                             head.say("button.backup"), "operators/setup/backup"});
-}
-
 std::string when_and_where(const Letterhead& head, const nlohmann::json& event) {
     const std::string place = text_member(event, "place");
     std::string text;

@@ -24,8 +24,6 @@ Mail sign_in_mail(const Letterhead& head, const std::string& link_secret, Accoun
 // To the address that the account had until now.
 Mail former_address_mail(const Letterhead& head, AccountNumber account);
 Mail test_mail(const Letterhead& head);
-// To an operator.
-Mail backup_failure_mail(const Letterhead& head, const std::string& reason);
 
 struct MailedLot {
     std::uint64_t auction_id = 0;  // 0: in a reminder, the balance in the sale `name`

@@ -158,7 +158,7 @@ Task<json> SignInHandler::make_code(std::string mailbox, AccountNumber account,
     try {
         co_return co_await parts_.directory.ask("POST", "/codes", code);
     } catch (const std::exception&) {
-        // The link is mailed even if the leader makes no code, as one of an earlier release cannot.
+        // The link is mailed even if the leader makes no code.
         co_return json::object();
     }
 }

@@ -109,8 +109,7 @@ Task<Response> SignInHandler::add_identity(JSONRequest request) {
     co_return no_content();
 }
 
-// From the desk. The gateway adds `by_operator=1` if the caller may correct an address. That is not
-// in the body, because a gateway of an earlier release passes on the client's body.
+// From the desk. The gateway adds `by_operator=1` if the caller may correct an address.
 Task<Response> SignInHandler::give_address(JSONRequest request) {
     const json& object = request.object();
     const AccountNumber number = account_of(request);
@@ -147,15 +146,8 @@ Task<Response> SignInHandler::correct_address(AccountNumber account, std::string
                                               std::string right) {
     const json correction{
         {"wrong", wrong}, {"right", right}, {"key", with_address(right, "", "").at("key")}};
-    try {
-        co_await parts_.directory.ask("PUT", "/people/" + std::to_string(account) + "/email",
-                                      correction);
-    } catch (const HTTPError& error) {
-        if (error.status() != 404) throw;
-        // The account exists, so 404 comes from a leader of an earlier release, which lacks the
-        // route.
-        co_return JSONResponse::unavailable("not all nodes are upgraded yet, try again");
-    }
+    co_await parts_.directory.ask("PUT", "/people/" + std::to_string(account) + "/email",
+                                  correction);
     co_return no_content();
 }
 

@@ -31,7 +31,8 @@ struct SettlementQuery {
     std::optional<AuctionId> after = {};     // the last lot of the page before
     std::size_t limit = limits::max_settlement_page;
     bool is_public = false;  // the lots of sales are shown without their invoices
-    // Adds "debts": [{"bidder", "sale_name", "currency", "owed"}], the open invoices without lots.
+    // Adds "debts": [{"bidder", "sale_id", "sale_name", "currency", "owed"}], the open invoices
+    // without lots.
     bool has_debts = false;
 };
 

@@ -46,7 +46,6 @@ ServiceRequest request_to_node(const char* method, std::string target, std::stri
     return request;
 }
 
-// Pictures use this route, because nodes of release 0.2 also understand it.
 std::string image_path(const Digest& sha256) {
     return "/images/" + to_hex(bytes_of(sha256));
 }

@@ -24,8 +24,8 @@ Task<ServiceResult> ask_for_archive(ServiceClient& node, std::uint64_t after,
                                       "&through=" + std::to_string(through)});
 }
 
-bool is_page_or_missing(const ServiceResult& result) {
-    return result.ok() && (result.response.status == 200 || result.response.status == 404);
+bool is_page(const ServiceResult& result) {
+    return result.ok() && result.response.status == 200;
 }
 
 // The events and auctions up to the end of the archive's page.
@@ -64,7 +64,7 @@ Task<> FeedBackfill::run() {
 Task<bool> FeedBackfill::fetch_part(ServiceClient* node) {
     const ServiceResult events =
         co_await ask_node(*node, parts_.request(stretch_.reached, "&log_id=" + stretch_.log_id));
-    if (!is_page_or_missing(events)) co_return false;
+    if (!is_page(events)) co_return false;
     const auto page = parts_.add(parse_feed_page(events.response.body), events.response.headers);
     if (!page) co_return true;  // it has further parts
     // The node lacks events itself.
@@ -72,10 +72,8 @@ Task<bool> FeedBackfill::fetch_part(ServiceClient* node) {
 
     const std::uint64_t through = std::min(page->index, stretch_.target);
     const ServiceResult auctions = co_await ask_for_archive(*node, stretch_.reached, through);
-    if (!is_page_or_missing(auctions)) co_return false;
-    // A node of the previous version has no archive, and no auction has left the book.
-    ArchivePage archive{through, {}};
-    if (auctions.response.status != 404) archive = parse_archive_page(auctions.response.body);
+    if (!is_page(auctions)) co_return false;
+    ArchivePage archive = parse_archive_page(auctions.response.body);
     const std::uint64_t reached = archive.through;
     co_return co_await store(batch_of(*page, std::move(archive)), reached);
 }

@@ -32,8 +32,7 @@ class BackupOrigin {
         // The file holds exactly the records that the book refers to at `index`.
         bool is_exact = false;
     };
-    // Nothing for a server of release 0.2.
-    virtual std::optional<People> copy_people(const std::string& path) = 0;
+    virtual People copy_people(const std::string& path) = 0;
 
     struct Entries {
         std::string bytes;             // see read_entries()

@@ -131,13 +131,6 @@ class NoRoomForCopy : public std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
-bool reports_full_disk(const ServiceResult& result) {
-    if (!result.ok()) return false;
-    // Releases up to 0.4 do not send the header, only this error message.
-    return result.response.headers.find(disk_full_header) ||
-           raft::error_in(result.response).starts_with("the disk is full");
-}
-
 // A service of the installation that is backed up, on one or several nodes.
 class BackedUpService {
   public:
@@ -152,10 +145,9 @@ class BackedUpService {
     }
 
     // Tries the nodes in turn until one responds with 200. Later calls try that node first. Returns
-    // nothing if the nodes that respond no longer have the data (410) or, with `is_new_route`, if a
-    // node does not know the route (404). If `path` is given, the body is written to that file.
-    std::optional<Response> get(const std::string& target, const std::string& path = "",
-                                bool is_new_route = false) {
+    // nothing if the nodes that respond no longer have the data (410). If `path` is given, the
+    // body is written to that file.
+    std::optional<Response> get(const std::string& target, const std::string& path = "") {
         bool is_gone = false;
         std::string why;
         for (int round = 0; round < max_rounds; ++round) {
@@ -172,9 +164,8 @@ class BackedUpService {
                     if (file) file->commit();
                     return std::move(result.response);
                 }
-                if (status == 404 && is_new_route) return std::nullopt;
                 if (result.ok()) throw_if_permanent_error(url, result.response);
-                is_full = is_full || reports_full_disk(result);
+                is_full = is_full || result.response.headers.find(disk_full_header);
                 gone += status == 410 ? 1 : 0;
                 why = url.authority() + (result.ok()
                                              ? " answers with status " + std::to_string(status) +
@@ -339,10 +330,9 @@ class RunningServices : public BackupOrigin {
         return true;
     }
 
-    std::optional<People> copy_people(const std::string& path) override {
-        const auto response = auctions_.get("/people/records", path, true);
-        if (!response) return std::nullopt;
-        return People{index_of(*response), !response->headers.find("Gavel-Lost")};
+    People copy_people(const std::string& path) override {
+        const Response response = auctions_.require("/people/records", path);
+        return {index_of(response), !response.headers.find("Gavel-Lost")};
     }
 
     std::optional<Entries> entries_after(std::uint64_t index) override {

@@ -45,9 +45,9 @@ class StoppedMachine : public BackupOrigin {
     bool copy_accounts(const std::string& path) override { return files_.copy_accounts(path); }
     bool copy_history(const std::string& path) override { return files_.copy_history(path); }
 
-    std::optional<People> copy_people(const std::string& path) override {
+    People copy_people(const std::string& path) override {
         write_private_file(path, lines_of(read_people(files_.people)));
-        return People{.index = last_, .is_exact = false};
+        return {.index = last_, .is_exact = false};
     }
 
     std::optional<Entries> entries_after(std::uint64_t index) override {

@@ -59,8 +59,7 @@ std::string BackupRecord::to_text() const {
                                {"index", saved.index},
                                {"closed_sales", saved.closed_sales},
                                {"good_at", good_s},
-                               {"verified_at", verified_s},
-                               {"mailed_at", 0}});  // release 0.6 requires it
+                               {"verified_at", verified_s}});
 }
 
 BackupRecord BackupRecord::from_text(const std::string& text, const std::string& folder) {

@@ -18,7 +18,7 @@ namespace {
 
 constexpr const char* repository_route = "/house_setup/repository";
 
-// 0 if the response has no such number, as that of an earlier release.
+// 0 if the response has no such number, as after a failure.
 std::uint64_t number_answered(const ServiceResult& result, const char* name) {
     const nlohmann::json answer = try_parse_json(result.response.body);
     return answer.contains(name) && answer[name].is_number_unsigned()

@@ -120,19 +120,11 @@ Task<json> AccountsAPI::read_page(JSONRequest request, AccountNumber after, std:
                                                    following(request, "GET", target)));
 }
 
-// A node of release 0.2 ignores `numbers`, and sends all accounts page by page.
 Task<json> AccountsAPI::find_accounts(JSONRequest request, Numbers wanted) {
     const std::string query = "&numbers=" + account_numbers_text(wanted);
-    const std::set<AccountNumber> numbers(wanted.begin(), wanted.end());
+    const json page = co_await read_page(request, house_account, query);
     std::map<AccountNumber, json> found;
-    for (json after = house_account; !after.is_null();) {
-        const json page = co_await read_page(request, after.get<AccountNumber>(), query);
-        for (const json& account : page.at("accounts")) {
-            const AccountNumber number = account.at("number");
-            if (numbers.contains(number)) found[number] = account;
-        }
-        after = page.at("next");
-    }
+    for (const json& account : page.at("accounts")) found[account.at("number")] = account;
     json rows = json::array();
     for (const AccountNumber number : wanted) {
         if (found.contains(number)) rows.push_back(found[number]);
@@ -232,10 +224,6 @@ Task<Response> AccountsAPI::change_account(JSONRequest request, CallerCheck chec
         const ServiceRequest change =
             keyed_step(request, "PATCH", account_path(number), json_text(rights));
         account = object_for(request, co_await parts_.writes.call(change));
-    }
-    // A node of an earlier release ignores it.
-    if (rights.contains("paddle") && !account.contains("paddle")) {
-        throw HTTPError(503, "paddle cannot be stored until all nodes are upgraded");
     }
     co_return co_await change_name(request, *caller, std::move(account), name);
 }

@@ -43,8 +43,7 @@ AccountNumber browser_account(const CallerAccount& caller) {
     throw HTTPError(403, "only a browser that is signed in can make this link");
 }
 
-// The public form of the auction service's `list`. A node of release 0.5 ignores the page and the
-// kind, and sends all credentials without `next`.
+// The public form of the auction service's `list`.
 Response credentials_answer(const json& list, const char* name, json entries) {
     json body = members(list, {"next"});
     body[name] = std::move(entries);

@@ -81,7 +81,6 @@ Task<bool> SetupSessions::has(JSONRequest request) const {
     if (!caller.credential || caller.is_house || parts_.cluster_secret.empty()) co_return false;
     const std::string sha256 = to_hex(bytes_of(*caller.credential));
     if (waiting_.find(sha256) != std::string::npos) co_return true;
-    // A leader of release 0.5 responds with 404.
     Response answer = co_await pass_on(parts_.auctions, "auction service",
                                        following(request, "GET", sessions_path + sha256));
     if (answer.status >= 500) throw HTTPError(std::move(answer));

@@ -14,9 +14,8 @@ namespace gavel::gateway {
 // The browser sessions that began with a setup link (credentials.h). The log has the hashes of
 // their cookies, so they count on every machine. A restore ends them.
 //
-// Release 0.5 kept the hashes in a private file, one on each line. That file still takes the
-// sessions that the log refuses, as during an upgrade, and they move to the log as soon as
-// possible.
+// A private file, with one hash on each line, takes the sessions that the log refuses, as on a full
+// disk. They move to the log as soon as possible, like those that release 0.5 has kept there.
 //
 // Loop thread only; borrows the host and the client.
 class SetupSessions {

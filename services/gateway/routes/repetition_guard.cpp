@@ -125,8 +125,6 @@ Task<Response> RepetitionGuard::carry_out(Job job) {
     last_time_ms_ = std::max(host_.wall_clock_us() / 1'000, last_time_ms_ + 1);
     const json beginning{{"time_ms", last_time_ms_}, {"returns_secret", repetition.returns_secret}};
     Response begun = co_await send_note(job.request, "/requests/begin", job.key, beginning);
-    // A node does not know the notes yet, so the route ignores the key, as its release does.
-    if (begun.status == 404) co_return co_await job.run(job.row->action, job.request);
     const json notes = object_for(job.request, std::move(begun));
     const JSONRequest attempt = attempt_at(job, notes);
 

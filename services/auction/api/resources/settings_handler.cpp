@@ -111,9 +111,8 @@ class SettingsHandler : public JSONRequestHandler {
         require_from_service(request);
         const auto after = request.query_number("after", any_index).value_or(0);
         const auto through = request.query_number("through", any_index).value_or(any_index);
-        // A notifier names the last kind that it can read. Those up to release 0.5 name none.
-        const auto last_kind = request.query_number("last_kind", any_index)
-                                   .value_or(static_cast<std::uint64_t>(Notice::Kind::order_paid));
+        // A notifier names the last kind that it can read.
+        const auto last_kind = request.query_number("last_kind", any_index).value_or(any_index);
         const AuctionBook& book = house_.live().book();
         auto list = nlohmann::json::array();
         for (const auto& queued : book.messages().all()) {
