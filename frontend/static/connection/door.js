@@ -11,18 +11,6 @@ const explained = reworded(
   { already_arrived: texts.door.otherDoor, seat_taken: texts.door.seatTaken });
 
 /**
- * True for the refusals that these routes get while a part of the cluster is not yet upgraded.
- * @param {unknown} error
- */
-export function isOfEarlierRelease(error) {
-  if (!(error instanceof RequestError)) return false;
-  // A write that gets 503 at each attempt ends without a status.
-  if (error.message.startsWith(texts.errors.unavailable)) return true;
-  return [400, 404, 503].includes(error.status)
-    && !['no_such_guest', 'no_such_seat'].includes(error.code);
-}
-
-/**
  * @param {string} saleId
  * @param {{q?: string, party?: string, limit?: string}} parameters
  * @returns {Promise<Api.Door>}

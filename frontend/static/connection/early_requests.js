@@ -84,8 +84,7 @@ export function readSales() {
 
 function fetchSales() {
   return fetch('api/sales?limit=1000', { cache: 'no-store' })
-    // During an upgrade the gateway may not know sales yet.
-    .then((response) => (response.status === 404 ? { sales: [] } : response.json()))
+    .then((response) => response.json())
     .then((answer) => (Array.isArray(answer.sales) ? answer : null))
     .catch(() => null);
 }

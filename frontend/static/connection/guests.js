@@ -3,9 +3,8 @@
 import { DOOR_SEARCH_LENGTH, GUESTS_A_REQUEST, GUESTS_SEARCHED } from '../limits.js';
 import { setAccountName } from '../state/account_names.js';
 import { findPeople, isSureMatch } from '../state/people.js';
-import { hasCurrentFormat } from '../state/sales.js';
 import { texts } from '../texts/staff_texts.js';
-import { isOfEarlierRelease, readDoor } from './door.js';
+import { readDoor } from './door.js';
 import { readAccounts } from './reads.js';
 import { read, RequestError } from './requests.js';
 import { salePath, write } from './writes.js';
@@ -44,7 +43,7 @@ export function lacksLimit({ role, state, limit, has_sale_limit: isDecided }) {
  * @param {Api.Sale} sale
  */
 export function marksComing(sale) {
-  return hasCurrentFormat(sale) && Boolean(sale.ticket_count);
+  return Boolean(sale.ticket_count);
 }
 
 /**
@@ -149,11 +148,7 @@ export async function findGuests(saleId, typed) {
  */
 async function fitsCompanion(saleId, guests, text) {
   const query = { q: text.slice(0, DOOR_SEARCH_LENGTH), limit: String(GUESTS_SEARCHED) };
-  const { parties, next } = await readDoor(saleId, query).catch((/** @type {unknown} */ error) => {
-    const isLasting = error instanceof RequestError && !error.isTemporary;
-    if (isLasting && isOfEarlierRelease(error)) return { parties: [], next: null };
-    throw error;
-  });
+  const { parties, next } = await readDoor(saleId, query);
   const isOther = (/** @type {{account: number | null}} */ { account }) => (
     !guests.some(({ number }) => number === account));
   const companions = parties.filter(isOther).flatMap(({ seats }) => seats.filter(isOther))

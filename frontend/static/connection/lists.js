@@ -22,8 +22,7 @@ export async function readList(path, lists, { limit = LIST_PAGE, first, ...optio
   while (whole.next) {
     /** @type {Page} */
     const page = await read(`${start}&after=${encodeURIComponent(whole.next)}`, options);
-    // During an upgrade, a node of an earlier release answers with the whole list and no `next`.
-    if ('next' in page) for (const list of lists) prepend(page, whole, list.split('.'));
+    for (const list of lists) prepend(page, whole, list.split('.'));
     whole = page;
   }
   return /** @type {Answer} */ (whole);

@@ -46,9 +46,7 @@ export class NameReader {
       if (numbers.length === 0) break;
       try {
         const readers = audience();
-        const answer = await read(pathFor(`api/accounts?numbers=${numbers.join(',')}`));
-        // A gateway of an earlier release sends the staff's names to the room as well.
-        const accounts = readers === 'room' && !answer.as_guest ? [] : answer.accounts;
+        const { accounts } = await read(pathFor(`api/accounts?numbers=${numbers.join(',')}`));
         for (const number of numbers) setAccountName(number, '', readers);
         for (const { number, name } of accounts) setAccountName(number, name, readers);
         this.#onNames();

@@ -45,7 +45,7 @@ export class PaddleReader {
       } catch (error) {
         assertRequestError(error);
         if (error.status !== 404) return false;
-        // The sale was discarded, or the server is of an earlier release.
+        // The sale was discarded.
         paddles = Object.fromEntries(numbers.map((number) => [number, number]));
       }
       const changes = numbers.map((number) => (

@@ -25,8 +25,6 @@ async function accountWith(paddle, saleId) {
   }
   /** @type {Api.Accounts} */
   const { accounts } = await read(`api/accounts${query}`);
-  // A server of an earlier release lists all accounts, whose numbers are their paddles.
-  if (accounts.some((account) => account.paddle === undefined)) return { number: Number(paddle) };
   if (accounts.length === 0) throw new RequestError(texts.account.noPaddle({ paddle }));
   return accounts[0];
 }

@@ -297,21 +297,6 @@ export function isOutdated(error) {
 }
 
 /**
- * Null if the route is unknown. During an upgrade, a node of an earlier release may answer.
- * @template Answer
- * @param {string} path
- * @returns {Promise<Answer | null>}
- */
-export async function readIfServed(path) {
-  try {
-    return await read(path);
-  } catch (error) {
-    if (isRefusal(error, 404)) return null;
-    throw error;
-  }
-}
-
-/**
  * Null for a lot without a reserve, and if the user may not read it.
  * @param {string} id
  * @returns {Promise<number | null>}

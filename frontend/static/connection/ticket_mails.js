@@ -1,5 +1,4 @@
-// The mails that tell a buyer which seats she has. A cluster that is being upgraded refuses the
-// fields that ask for them.
+// The mails that tell a buyer which seats she has.
 
 import { changeGuests, marksComing, readGuest } from './guests.js';
 import { read } from './requests.js';

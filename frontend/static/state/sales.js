@@ -115,7 +115,7 @@ export class Sales {
     }
     this.#answered = question;
     const all = answer.sales.filter(isSale);
-    const hasLooseLots = answer.has_lots_without_sale ?? true; // an earlier release does not say
+    const hasLooseLots = answer.has_lots_without_sale;
     const isWaiting = answer.restore_waiting === true;
     if (isWaiting) this.#refreshIn(RESTORE_POLL_MS);
     const isSame = hasLooseLots === this.#hasLooseLots && isWaiting === this.#isRestoreWaiting
@@ -187,14 +187,6 @@ export function isPlainHouse({ identity, sales }) {
  */
 export function isAnnounced(sale) {
   return Boolean(sale?.has_description || sale?.cover || sale?.place || sale?.starts_at);
-}
-
-/**
- * False while a part of the cluster runs release 0.6, which refuses the fields of format 35.
- * @param {Sale} sale
- */
-export function hasCurrentFormat(sale) {
-  return sale.ends_at !== undefined;
 }
 
 /**

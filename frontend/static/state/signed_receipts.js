@@ -118,7 +118,7 @@ async function isConfirmed(bid, { hashes, lines, sealed_bids: sealed }) {
 
 /**
  * A commitment is accepted if it cannot be checked: browsers offer hashing only on HTTPS pages, and
- * a cluster returns no salts during an upgrade.
+ * a bid that was kept from release 0.4 has no salt.
  * @param {KeptBid} bid
  * @param {Amount | undefined} amount
  */

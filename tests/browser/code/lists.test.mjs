@@ -28,10 +28,3 @@ test('it follows next, joins the lists, and keeps the last sums', async (t) => {
     { report: { lots: [1, 2, 3], total: 6 }, reserves: { 1: 10, 3: 30 }, next: null });
   assert.deepEqual(asked, ['report?lots=1&limit=2', 'report?lots=1&limit=2&after=a']);
 });
-
-test('the whole list from a node of an earlier release replaces the pages', async (t) => {
-  const asked = serve(t, [{ sales: [1, 2] }]);
-  const first = { sales: [1], next: 'a' };
-  assert.deepEqual(await readList('sales', ['sales'], { first }), { sales: [1, 2] });
-  assert.deepEqual(asked, ['sales?limit=1000&after=a']);
-});

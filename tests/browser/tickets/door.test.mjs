@@ -301,19 +301,6 @@ test('the door', async (t) => {
     await says('Checked in: Joy Last', 'No ticket');
   });
 
-  await t.test('Guests checks in while an upgrade refuses the door’s routes', async () => {
-    for (const [status, routes] of [[503, /\/arrivals$/], [404, /\/(arrivals$|door\?)/]]) {
-      const guest = await sell(`Early ${status}`, 1);
-      await second.page.route(routes, (route) => route.fulfill({ status, json: { error: 'no' } }));
-      await second.go(at('guests'));
-      await second.fill({ search: `Early ${status}` });
-      await second.part(`[name="arrive-${guest.number}"]`).click();
-      await second.shows('.guests-page', `Checked in: Early ${status}`, 'Limit: €500');
-      assert.deepEqual(await arrivalsOf(guest), [true]);
-      await second.page.unroute(routes);
-    }
-  });
-
   await t.test('removing tickets from a bill asks first, and names their seats', async () => {
     const guest = await sell('Max Orr', 2, { companions: ['Liv Orr'] });
     const desk = await room.visit('Otto', 'operator', at('checkout'));

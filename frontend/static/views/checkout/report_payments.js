@@ -61,8 +61,7 @@ export class ReportPayments {
     const hasChanged = JSON.stringify(report?.clerks) !== JSON.stringify(this.#report?.clerks);
     const ways = report === null ? [] : waysOf(report);
     this.#report = report;
-    // A node of release 0.5 has neither the clerks' sums nor the list.
-    this.#entries.hidden = report?.clerks === undefined;
+    this.#entries.hidden = report === null;
     if (report === null) {
       this.#reset(null);
       this.#loader.stop();
@@ -72,11 +71,11 @@ export class ReportPayments {
       amountsOf(sums).map((amount) => moneyOf(amount, report.currency)));
     this.#sums.show(ways.flatMap((way) => [
       this.#sums.row(wayWords(way), [wayWords(way), ...money(way)], 'sum'),
-      ...(report.clerks ?? []).filter((one) => isOfWay(one, way)).map((one) => (
+      ...report.clerks.filter((one) => isOfWay(one, way)).map((one) => (
         this.#sums.row(queryOf(one), [this.#choiceOf(one), ...money(one)]))),
     ]));
     if (hasChanged) this.#loader.refresh();
-    this.#loader.follow(report.clerks?.length ? report.sale_id : null);
+    this.#loader.follow(report.clerks.length ? report.sale_id : null);
   }
 
   /** @param {Group} group */
@@ -222,7 +221,7 @@ export function paymentSections(report) {
     rows: waysOf(report).map((way) => [wayWords(way), ...amountsOf(way)]),
   }, {
     heads: [texts.report.byClerk, ...SUM_HEADS],
-    rows: (report.clerks ?? []).map((one) => [groupWords(one), ...amountsOf(one)]),
+    rows: report.clerks.map((one) => [groupWords(one), ...amountsOf(one)]),
   }];
 }
 

@@ -33,7 +33,6 @@ export function sumOf(amounts) {
 export function sourcesOf(report, sale, name) {
   const { raised, items = [] } = report;
   const income = { words: texts.report.keeps, amount: report.whole_income, isSum: true };
-  if (raised === undefined) return [income]; // from a node of an earlier release
   const priced = items.filter(({ price }) => price !== undefined);
   const seats = priced.filter(({ admits }) => admits)
     .reduce((sum, item) => sum + item.count * (item.seats ?? 1), 0);

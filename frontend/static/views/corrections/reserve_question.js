@@ -1,6 +1,6 @@
 // Asks the desk before it sells or offers an ended lot, or a copy of it, below the reserve.
 
-import { readIfServed } from '../../connection/staff_requests.js';
+import { read } from '../../connection/requests.js';
 import { auctionPath } from '../../connection/writes.js';
 import { formatMoney } from '../../format/locale.js';
 import { confirm } from '../../parts/confirmation.js';
@@ -14,9 +14,9 @@ import { texts } from '../../texts/staff_texts.js';
  * @param {import('../../parts/form_status.js').FormStatus} status is blank during the question
  */
 export async function confirmPrice(id, price, currency, status) {
-  /** @type {Api.ReserveWarning | null} */
-  const answer = await readIfServed(`${auctionPath(id)}/reserve_warning?price=${price}`);
-  if (!answer?.warning) return true;
+  /** @type {Api.ReserveWarning} */
+  const answer = await read(`${auctionPath(id)}/reserve_warning?price=${price}`);
+  if (!answer.warning) return true;
   const shown = formatMoney(price, currency);
   const body = answer.reserve === undefined
     ? texts.copies.mayBeBelowReserve({ price: shown })

@@ -61,7 +61,7 @@ export function arrivalOf({ party, seats }) {
  * @param {Group} group
  * @param {OnRetry} onRetry
  */
-export async function checkIn(model, sale, group, onRetry, record = recordArrival) {
+export async function checkIn(model, sale, group, onRetry) {
   if (!await mayEnter(sale, group)) return null;
   let { party } = group;
   if (group.seats.some(({ state }) => state === 'unpaid')) {
@@ -74,7 +74,7 @@ export async function checkIn(model, sale, group, onRetry, record = recordArriva
   if (name === null) return null;
   const approval = isOfBuyer && party.awaits_approval
     ? await chooseLimit(model, sale, name || partyName(party)) : {};
-  return approval && admit(sale, group, approval, onRetry, record);
+  return approval && admit(sale, group, approval, onRetry);
 }
 
 /**
@@ -106,10 +106,10 @@ async function mayEnter(sale, group) {
  * @param {OnRetry} onRetry
  * @returns {Promise<Admission>}
  */
-export async function admit(sale, group, { limit }, onRetry, record = recordArrival) {
+export async function admit(sale, group, { limit }, onRetry) {
   const arrival = arrivalOf(group);
   const again = hasArrived(group);
-  const party = await record(sale.id, { ...arrival, limit, again }, onRetry);
+  const party = await recordArrival(sale.id, { ...arrival, limit, again }, onRetry);
   const { paddle } = party.seats.find(({ account }) => account === arrival.account) ?? party;
   if (arrival.account && paddle) setPaddle(sale.id, arrival.account, paddle);
   const name = group.seats.find((seat) => seat.name)?.name

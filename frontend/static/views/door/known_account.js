@@ -1,7 +1,7 @@
 // Looks for a guest before the desk creates an account, so that a guest of an earlier sale keeps
 // hers, and a companion who has a seat is not counted twice.
 
-import { isOfEarlierRelease, readDoor } from '../../connection/door.js';
+import { readDoor } from '../../connection/door.js';
 import { searchGuests } from '../../connection/guests.js';
 import { DOOR_SEARCH_LENGTH } from '../../limits.js';
 import { button } from '../../parts/button.js';
@@ -52,8 +52,7 @@ export async function askForKnownAccount(sale, { name, email }) {
  */
 async function findSeats(sale, name) {
   if (sale.seats_taken === undefined) return [];
-  const { parties } = await readDoor(sale.id, { q: name.slice(0, DOOR_SEARCH_LENGTH) })
-    .catch((error) => (isOfEarlierRelease(error) ? { parties: [] } : Promise.reject(error)));
+  const { parties } = await readDoor(sale.id, { q: name.slice(0, DOOR_SEARCH_LENGTH) });
   return parties.flatMap((party) => {
     const seat = validSeats(party).find((one) => nameKey(one.name) === nameKey(name));
     if (seat === undefined || party.account === null) return [];

@@ -6,7 +6,6 @@ import { countIn } from '../../format/typed_count.js';
 import { PARTY_SIZE } from '../../limits.js';
 import { check, textInput } from '../../parts/controls.js';
 import { Field } from '../../parts/field.js';
-import { hasCurrentFormat } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 
 export class PartyFields {
@@ -22,7 +21,7 @@ export class PartyFields {
     this.#size = new Field(texts.guests.partySize,
       textInput('party_size', { inputMode: 'numeric', defaultValue }), texts.guests.partySizeHint);
     this.#coming = check('coming', texts.guests.coming, guest?.coming === true);
-    this.#size.root.hidden = !hasCurrentFormat(sale) || Boolean(guest?.tickets);
+    this.#size.root.hidden = Boolean(guest?.tickets);
     this.#coming.root.hidden = !marksComing(sale) || Boolean(guest?.tickets);
     this.nodes = [this.#size.root, this.#coming.root];
   }

@@ -8,7 +8,6 @@ import { formatMoney, formatWhole } from '../../format/locale.js';
 import { bytesOf } from '../../format/text.js';
 import { TABLE_BYTES } from '../../limits.js';
 import { paddleKey } from '../../state/people.js';
-import { hasCurrentFormat } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 import { limitCurrency } from '../frame/sale_field.js';
 import { nameOf, SheetReader } from '../sheets/cell_reader.js';
@@ -105,9 +104,8 @@ export class GuestImport {
   async load() {
     const sale = this.#saleOf();
     this.fields = {
-      ...GUEST_COLUMNS, ...sale && { table: TABLE_COLUMN },
-      ...sale && hasCurrentFormat(sale)
-        && { party_size: PARTY_COLUMN, companions: COMPANIONS_COLUMN },
+      ...GUEST_COLUMNS,
+      ...sale && { table: TABLE_COLUMN, party_size: PARTY_COLUMN, companions: COMPANIONS_COLUMN },
     };
     /** @type {Pick<Api.Seats, 'seats'>} */
     const { seats } = sale && marksComing(sale) && sale.seats_taken

@@ -11,7 +11,6 @@ import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { PercentField } from '../../parts/percent_field.js';
-import { hasCurrentFormat } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 import { readOptional } from '../selling/catalogue_fields.js';
 import { lacksWayToPay, payAtDoorBox } from '../ticketing/ticket_settings.js';
@@ -43,7 +42,7 @@ export function askForItem(sale, firstKind, item) {
   const showKind = () => {
     const isTicket = kind.value === 'ticket';
     form.seats.root.hidden = !isTicket;
-    until.root.hidden = !hasCurrentFormat(sale) || (!isTicket && !item?.on_sale_until);
+    until.root.hidden = !isTicket && !item?.on_sale_until;
     form.price.setHint(isTicket ? texts.ticketing.priceHint : '');
     // Only the first ticket asks, so that a later one does not overturn the organiser's answer.
     atDoor.root.hidden = !isTicket || Boolean(sale.ticket_count) || !lacksWayToPay(sale);

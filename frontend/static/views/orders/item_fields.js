@@ -78,7 +78,7 @@ export function problemsOf({
  */
 export function changesOf(fields, item) {
   const written = (/** @type {unknown} */ value) => JSON.stringify(value ?? '');
-  // One seat is the default. It is not sent, since an earlier release refuses the field.
+  // One seat is the default, which the form gives as 1 for a ticket and as null for other items.
   const isUsual = (fields.seats ?? 1) === 1 && (item?.seats ?? 1) === 1;
   return Object.fromEntries([...ITEM_FIELDS, ...ONLY_IN_FORM].filter((name) => (
     fields[name] !== undefined && written(fields[name]) !== written(item?.[name])

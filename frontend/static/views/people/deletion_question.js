@@ -1,6 +1,6 @@
 // Asks an operator before an account is deleted, and lists what would remain unsettled.
 
-import { readIfServed } from '../../connection/staff_requests.js';
+import { read } from '../../connection/requests.js';
 import { formatMoney } from '../../format/locale.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
@@ -12,10 +12,10 @@ import { texts } from '../../texts/staff_texts.js';
  * @param {string} name
  */
 export async function confirmDeletion(path, name) {
-  /** @type {Api.Unsettled | null} */
-  const unsettled = await readIfServed(`${path}/unsettled`);
-  const facts = unsettled?.sales.flatMap(factsOf) ?? [];
-  const count = unsettled?.unpaid_lots ?? 0;
+  /** @type {Api.Unsettled} */
+  const unsettled = await read(`${path}/unsettled`);
+  const facts = unsettled.sales.flatMap(factsOf);
+  const count = unsettled.unpaid_lots;
   if (count > 0) facts.push(texts.operators.hasUnpaidLots({ count }));
   const body = document.createDocumentFragment();
   body.append(...facts.map((textContent) => (

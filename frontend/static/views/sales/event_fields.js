@@ -21,18 +21,16 @@ export class EventFields {
   constructor() {
     this.#start.control.addEventListener('input', () => {
       const { at } = readLocalTime(this.#start.value);
-      if (this.#end.root.hidden) return;
       this.#end.control.value = at ? localTimeOf(at + this.#seconds) : '';
     });
     this.#end.control.addEventListener('input', () => this.#noteLength());
   }
 
-  /** @param {Event} event it lacks `ends_at` until all nodes know that field */
+  /** @param {Event} event */
   show({ starts_at: start, ends_at: end, place }) {
     for (const field of [this.#start, this.#end, this.#place]) field.clear();
     this.#start.control.value = start ? localTimeOf(start) : '';
     this.#end.control.value = end ? localTimeOf(end) : '';
-    this.#end.root.hidden = end === undefined;
     this.#place.control.value = place ?? '';
     this.#noteLength();
   }

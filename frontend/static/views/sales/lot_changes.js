@@ -11,7 +11,6 @@ import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { textProblem } from '../../parts/lot_entries.js';
 import { fieldsWhere } from '../../state/lot_fields.js';
-import { hasCurrentFormat } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 import { lotLines } from '../corrections/lot_words.js';
 import { reasonField } from '../corrections/reason_field.js';
@@ -88,7 +87,7 @@ export function askToChange({ clock, identity }, lots) {
  * @param {Api.Sale | null | undefined} sale
  */
 function removesLots(sale) {
-  return sale?.state === 'PREVIEW' && hasCurrentFormat(sale);
+  return sale?.state === 'PREVIEW';
 }
 
 /** @param {Api.Sale | null | undefined} sale */

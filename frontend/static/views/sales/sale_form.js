@@ -17,7 +17,6 @@ import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { saleHashOf } from '../../parts/sale_words.js';
-import { hasCurrentFormat } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 import { timeZones } from '../house/house_choices.js';
 import { FormGroups } from '../frame/form_groups.js';
@@ -159,7 +158,7 @@ export class SaleForm {
     }
     // Before the first sale the page cannot know whether the house takes cards.
     this.#limits.show(sale, (sale === null ? sales.all : [sale]).some((one) => one.takes_cards));
-    this.#event.show(sale ?? (sales.all.every(hasCurrentFormat) ? { ends_at: null } : {}));
+    this.#event.show(sale ?? {});
     this.#kind.root.hidden = sale !== null;
     if (sale === null) this.#proposeForKind();
     this.#rules.sale = sale;

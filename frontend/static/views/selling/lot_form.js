@@ -20,7 +20,6 @@ import { PercentField } from '../../parts/percent_field.js';
 import { hashOf } from '../../parts/router.js';
 import { countCategories } from '../../state/list_order.js';
 import { fieldsWhere } from '../../state/lot_fields.js';
-import { hasCurrentFormat } from '../../state/sales.js';
 import { loadJson, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
 import { FormGroups } from '../frame/form_groups.js';
@@ -260,7 +259,7 @@ export class LotForm {
     const sale = this.#model.sales.find(this.#sale?.id);
     const wasLive = this.#before.live === true;
     const isEdit = this.#purpose?.kind === 'edit';
-    this.#kind.root.hidden = isEdit && (sale?.state !== 'PREVIEW' || !hasCurrentFormat(sale));
+    this.#kind.root.hidden = isEdit && sale?.state !== 'PREVIEW';
     const isFixed = isEdit && (this.#kind.root.hidden || !this.#inList);
     if (isFixed && this.#options.isLive !== wasLive) this.#options.isLive = wasLive;
     this.#kind.value = this.#options.isLive ? 'live' : 'timed';

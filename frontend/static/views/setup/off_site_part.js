@@ -44,9 +44,6 @@ export class OffSitePart {
    */
   draw(setup, hasEmail) {
     const { off_site: copy } = setup;
-    // During an upgrade, the gateway may not know the off-site copy yet.
-    this.root.hidden = copy === undefined;
-    if (this.root.hidden) return;
     setText(this.#state, stateOf(copy));
     setText(this.#failure, offSiteTrouble(copy));
     this.#intro.hidden = copy !== null;

@@ -27,7 +27,7 @@ export class ReturnedSeats {
 
   /**
    * The seats of a buyer without an account have no names, so there is nothing to choose. If the
-   * seats cannot be read, as from a server of an earlier release, a return works without a choice.
+   * seats cannot be read, a return works without a choice.
    * @param {Paper} paper
    */
   async load({ sale_id: saleId, account, lines }) {

@@ -1,6 +1,5 @@
 // Asks before tickets are removed from a bill, because that voids their seats and refunds nothing.
 
-import { isOfEarlierRelease } from '../../connection/door.js';
 import { readList } from '../../connection/lists.js';
 import { salePath } from '../../connection/writes.js';
 import { confirm } from '../../parts/confirmation.js';
@@ -9,21 +8,21 @@ import { texts } from '../../texts/staff_texts.js';
 import { lineWords } from '../settlement/bill_tables.js';
 
 /**
- * Does not ask about a line that is known to have no valid seats. Throws a RequestError.
+ * Does not ask about a line that has no valid seats. Throws a RequestError.
  * @param {Paper} paper
  * @param {Api.InvoiceLine} line
  */
 export async function mayRemoveLine({ sale_id: saleId, account }, line) {
   if (line.kind !== 'item') return true;
   const path = `${salePath(saleId)}/seats${account ? `?buyer=${account}` : ''}`;
-  const all = await /** @type {Promise<Api.Seats>} */ (readList(path, ['seats']))
-    .catch((error) => (isOfEarlierRelease(error) ? null : Promise.reject(error)));
-  const seats = all?.seats
+  /** @type {Api.Seats} */
+  const all = await readList(path, ['seats']);
+  const seats = all.seats
     .filter((seat) => seat.order_id === line.order_id && seat.state !== 'returned');
-  if (seats?.length === 0) return true;
+  if (seats.length === 0) return true;
   const words = [
-    lineWords(line), seats && texts.ticketing.voidsSeats({ count: seats.length }),
-    seats?.flatMap(({ name }) => name ?? []).join(', '), texts.ticketing.refundsNothing,
+    lineWords(line), texts.ticketing.voidsSeats({ count: seats.length }),
+    seats.flatMap(({ name }) => name ?? []).join(', '), texts.ticketing.refundsNothing,
   ];
   const body = element('div', { className: 'question' },
     ...words.map((one) => (one ? element('p', { className: 'data' }, one) : '')));

@@ -133,7 +133,6 @@ export class Order {
     const lines = this.#lines.map(({ item, quantity, amount }) => (
       { item_id: item.id, quantity: isAppeal(item) ? undefined : quantity, amount }));
     const [{ item_id: itemId, ...only }] = lines;
-    // The item's own route also works while a cluster is being upgraded.
     const isSingle = lines.length === 1 && only.amount > 0 && keepsCardUpTo === 0;
     const { id } = this.#sale;
     const path = isSingle ? itemsPath(id, itemId, 'orders') : `${salePath(id)}/purchases`;
