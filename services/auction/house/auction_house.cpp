@@ -22,6 +22,7 @@ constexpr std::int64_t least_gateway_pause_ms = 20;
 constexpr std::int64_t confirm_again_ms = 100;
 constexpr std::int64_t events_check_ms = 100;
 constexpr int events_checks = 100;
+constexpr std::size_t max_pending_with_cover = 256;
 constexpr std::size_t snapshot_step_bytes = 128 * 1024;  // less than a millisecond
 
 }  // namespace
@@ -121,6 +122,7 @@ void AuctionHouse::owner_changed() {
     if (!log_->is_owner() || options_.waits_for_time()) {
         owns_log_ = false;
         expiry_.reset();
+        cover_.reset();
         lock_queue_.refuse_all(SubmitError::no_leader);
         return;
     }
@@ -132,6 +134,7 @@ void AuctionHouse::owner_changed() {
     if (!clock_.is_running()) wanted_listing_.start(scheduler().now_us());
     clock_.own();
     expiry_.reset();
+    cover_.reset();
     watch_time();  // the same epoch continues after the log was out of reach
 }
 
@@ -186,10 +189,21 @@ void AuctionHouse::submit(Command command, Done done) {
         return;
     }
     const std::int64_t deadline_us = now_us + limits::command_timeout_ms * 1000;
+    const bool needs_cover = cover_ && cover_->is_sealed_bid(command.action);
     pending_.push_back(
         {appended.index, appended.epoch, deadline_us,
          std::make_unique<Submission>(Submission{std::move(command), std::move(done)})});
     watch_deadlines();
+    if (needs_cover && cover_) cover_->pad_bid();
+}
+
+// Many waiting commands hide a sealed bid well enough, and cover entries must not delay them. After
+// a restore nobody can bid until it is confirmed.
+bool AuctionHouse::append_cover(Command command) {
+    const std::size_t waiting = pending_.size();
+    if (waiting >= max_pending_with_cover || waits_for_operator(live_.book())) return false;
+    submit(std::move(command), [](SubmitError, const Outcome*) {});
+    return pending_.size() > waiting;
 }
 
 SubmitError AuctionHouse::refusal_of(AppendError refusal) {
@@ -408,6 +422,7 @@ void AuctionHouse::apply_command(const LogEntry& entry, std::unique_ptr<Submissi
     // The command of a caller here needs no second decoding.
     Outcome outcome =
         own ? live_.apply(own->command, events) : live_.apply(decode(entry.record.view()), events);
+    if (cover_) cover_->note(outcome);
     if (!own) return;
     outcome.is_replayed = outcome.index != entry.index;
     if (own->command.action.is<ExtendAuctions>() && !outcome.is_replayed &&
@@ -431,6 +446,8 @@ void AuctionHouse::watch_time() {
         expiry_ = std::make_unique<ExpiryWatch>(scheduler(), *log_, live_.book(), clock_,
                                                 std::bind_front(&AuctionHouse::is_held, this),
                                                 std::bind_front(&AuctionHouse::submit, this));
+        cover_.emplace(host_, live_.book(), clock_,
+                       std::bind_front(&AuctionHouse::append_cover, this));
         scheduler().cancel(clock_timer_);
         clock_watch_->begin();
         return tick();
@@ -454,6 +471,7 @@ void AuctionHouse::tick() {
     // Any command gives the book its format. This one has no other effect than every command has.
     if (has_older_format()) submit({.action = AddReceiptKey()}, [](SubmitError, const Outcome*) {});
     clock_watch_->check();
+    if (cover_) cover_->tick();
     watch_time();
 }
 

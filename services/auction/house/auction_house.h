@@ -19,6 +19,7 @@
 #include "services/auction/book/command.h"
 #include "services/auction/house/archived_ledgers.h"
 #include "services/auction/house/clock_watch.h"
+#include "services/auction/house/cover_entries.h"
 #include "services/auction/house/event_feed.h"
 #include "services/auction/house/event_repair.h"
 #include "services/auction/house/event_store.h"
@@ -202,6 +203,7 @@ class AuctionHouse : public StateMachine {
     // See OutageWatch::note_service(). False if no command may be appended now.
     bool note_service(OutageWatch::Gateway gateway = OutageWatch::Gateway::unknown);
     void tick();
+    bool append_cover(Command command);
     bool is_held(AuctionId id, std::int64_t due_us) const;
 
     void take_state(const std::string& state);
@@ -246,6 +248,7 @@ class AuctionHouse : public StateMachine {
     std::optional<OutageWatch> outages_;     // set by the constructor
     std::optional<ClockWatch> clock_watch_;  // likewise
     std::unique_ptr<ExpiryWatch> expiry_;  // set while this process owns the log and has caught up
+    std::optional<CoverEntries> cover_;    // likewise
 
     // Callers, in the order of their commands: appended, and applied in the present batch.
     std::deque<Pending> pending_;
