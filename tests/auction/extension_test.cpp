@@ -84,7 +84,8 @@ TEST_CASE("a falling price goes back to the price before the outage, and clients
     apply(extend(120));
     CHECK(last_events.json(0, 1).find(R"("opens_at":1700000120)") != std::string::npos);
     CHECK(apply(bid(id, "ann", 39)).code == OutcomeCode::too_low);
-    CHECK(apply(buy_now(id, "ann")).code == OutcomeCode::accepted);
+    CHECK(apply(buy_now(id, "ann")).code == OutcomeCode::price_changed);
+    CHECK(apply(buy_now(id, "ann", money(40))).code == OutcomeCode::accepted);
     CHECK(live.book().find(id)->current_bid() == money(40));
     const auto json_of = [id](const LiveBook& book) {
         std::string text;

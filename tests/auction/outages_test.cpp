@@ -112,7 +112,7 @@ TEST_CASE("every falling price goes back to where it was, unless it had reached 
     CHECK(b.outage(600).outcome.affected == 2);
     CHECK(b.end_s(at_floor) == day_s);
     for (const auto id : {with_end, endless}) {
-        b.done(buy_now(id, "ann"));
+        b.done(buy_now(id, "ann", money(180)));
         CHECK(result_text(b.at(id)) == "ann 180");
     }
     b.check_proofs();
@@ -123,7 +123,7 @@ TEST_CASE("the operator's extension also takes back a falling price without an e
     const auto id = b.falling(0);
     b.now_us += 730 * second_us;
     b.apply({.action = ExtendAuctions{600}});
-    b.done(buy_now(id, "ann"));
+    b.done(buy_now(id, "ann", money(180)));
     CHECK(result_text(b.at(id)) == "ann 180");
     b.check_proofs();
 }

@@ -112,7 +112,7 @@ TEST_CASE_FIXTURE(PurchaseHall, "purchases: the rounding of tax leaves no paid l
             .sale_id = id, .item = item, .price = 1005 * cent, .tax = hundred_percent / 10});
     }
     on_bill("#1", {{wine}});
-    at_once("#1", {{adult}, {table}, {roof, 1, 500 * cent}});
+    at_once("#1", {{adult, 1, 1005 * cent}, {table, 1, 1005 * cent}, {roof, 1, 500 * cent}});
     pay_page();
     CHECK(bill("#1").payments.at(0).units == 2711 * cent);
     for (const auto& line : allocation_of(sale_at(id), bill("#1")).lines) {

@@ -25,8 +25,8 @@ inline Command create(AuctionRules rules, std::int64_t starting_bid,
 inline Command maximum(AuctionId id, std::string bidder, std::int64_t amount) {
     return {.action = PlaceBid{id, std::move(bidder), money(amount), true}};
 }
-inline Command buy_now(AuctionId id, std::string bidder) {
-    return {.action = BuyNow{id, std::move(bidder)}};
+inline Command buy_now(AuctionId id, std::string bidder, std::optional<Money> ceiling = {}) {
+    return {.action = BuyNow{id, std::move(bidder), ceiling}};
 }
 inline Command retract(AuctionId id, std::string bidder) {
     return {.action = RetractBids{id, std::move(bidder)}};

@@ -408,7 +408,10 @@ TEST_CASE("held orders: one reserves its units, and is on no bill until it is pa
 TEST_CASE("held orders: the page asks for the price with its tax") {
     OnlineSale b;
     b.accept(SetItem{.sale_id = b.id, .item = 1, .tax = 20'000});
-    const CardFact fact = b.hold("#1", 1);
+    PlaceOrder order = b.tickets("#1", 1);
+    order.amount = money(50).units;
+    b.accept(order, "#1");
+    const CardFact fact = b.open_newest();
     CHECK(fact.units == money(60).units);
     b.end(fact, CardFact::Kind::paid);
     CHECK(b.balance() == 0);

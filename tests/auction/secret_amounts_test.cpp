@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <random>
 #include <string>
 
@@ -60,6 +61,75 @@ TEST_CASE("secret amounts: a proof opens the maximums that a price reached, and 
     }
     CHECK(kept_leads > seeds);
     CHECK(protected_maximums > seeds);
+}
+
+namespace {
+
+bool opens_reserve(const Auction& lot) {
+    return proof_of(lot, "log").find(R"("field":"reserve")") != std::string::npos;
+}
+
+}  // namespace
+
+TEST_CASE("secret amounts: an unmet reserve stays closed unless it was a price, and proofs hold") {
+    int closed_reserves = 0;
+    constexpr int seeds = 1'500 / limits::table_divisor;
+    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+        CAPTURE(seed);
+        std::mt19937_64 random(seed);
+        const auto below = [&random](int end) { return static_cast<std::int64_t>(random() % end); };
+        AuctionRules rules = proxy_rules();
+        rules.retractions = below(2) == 0;
+        rules.reserve = money(60 + below(40));
+        if (below(2) == 0) rules.buy_now_price = money(100 + below(20));
+        if (rules.buy_now_price && below(2) == 0) rules.buy_now_policy = BuyNowPolicy::always;
+        SaleBook b;
+        const AuctionId lot = b.done(with_seed(create(rules, 10, 20 * 3'600)));
+        bool may_have_lifted = false;
+        for (int step = 0; step < 8; ++step) {
+            b.now_us += 10 * second_us;
+            const std::string bidder = below(2) == 0 ? "bob" : "ann";
+            const Money amount = money(10 + below(below(4) == 0 ? 130 : 60));
+            const std::int64_t choice = below(12);
+            if (choice < 6) {
+                b.apply({.action = PlaceBid{lot, bidder, amount, choice < 3}});
+            } else if (choice < 9) {
+                b.apply(choice == 6 ? retract(lot, bidder) : void_bid(lot, bidder));
+            } else if (choice == 9) {
+                b.apply(amend(lot, {.reserve = amount}));
+            } else if (choice == 10) {
+                b.apply({.action = EditAuction{.auction_id = lot,
+                                               .buy_now_price = money(90 + below(40))}});
+            }
+            may_have_lifted = may_have_lifted || choice < 3;
+        }
+        b.done(close(lot));
+        const Auction& ended = b.at(lot);
+        const Money reserve = ended.rules_or_plain().reserve.value_or(Money());
+        const bool was_reached = std::any_of(ended.bids.begin(), ended.bids.end(),
+                                             [&](const Bid& one) { return one.amount >= reserve; });
+        if (result_of(ended).kind == AuctionResult::Kind::sold) {
+            CHECK(opens_reserve(ended));
+        } else if (!was_reached || !may_have_lifted) {
+            CHECK_FALSE(opens_reserve(ended));
+            ++closed_reserves;
+        }
+        b.check_proofs();
+    }
+    CHECK(closed_reserves > seeds / 3);
+}
+
+TEST_CASE("secret amounts: a mistyped bid that is voided does not open the reserve") {
+    AuctionRules rules = proxy_rules();
+    rules.reserve = money(100);
+    SaleBook b;
+    const AuctionId lot = b.done(with_seed(create(rules, 10)));
+    b.done(maximum(lot, "ann", 50));
+    b.done(bid(lot, "bob", 5'000));
+    b.done(void_bid(lot, "bob"));
+    b.done(close(lot));
+    CHECK_FALSE(opens_reserve(b.at(lot)));
+    b.check_proofs();
 }
 
 TEST_CASE("secret amounts: a proof holds when a plain bid stands between two hidden maximums") {

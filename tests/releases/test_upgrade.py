@@ -372,6 +372,19 @@ class From07(Upgrade, RaftTest):
     def test_this_class_tests_the_newest_format(self):
         self.assertEqual(format_of(EXECUTABLE), self.tested_format)
 
+    def test_ceilings_and_cover_entries_work_beside_an_old_node(self):
+        cluster, leader, _, post = self.cluster_with_an_old_follower()
+        lot = post("/auctions", name="Vase", starting_bid=1, buy_now_price=100)["auction"]
+        purchase = f"/auctions/{lot['id']}/buy_now"
+        self.assert_answer(post_as_house(leader, purchase, {"bidder": "ann", "amount": 99}), 409)
+        post(purchase, bidder="ann", amount=100)
+        lot = post("/auctions", name="Box", starting_bid=1, format="vickrey")["auction"]
+        indexes = [int(post_as_house(leader, f"/auctions/{lot['id']}/bid", {
+            "bidder": "ann", "amount": 5}).headers["gavel-index"]) for _ in range(20)]
+        self.assertGreater(indexes[-1] - indexes[0], 19)
+        post(f"/auctions/{lot['id']}/close")
+        cluster.wait_equal_books()
+
     def test_a_superseded_cluster_continues_only_after_the_upgrade(self):
         cluster, leader, old, post = self.cluster_with_an_old_follower()
         lot = post("/auctions", name="Vase", starting_bid=1, duration_seconds=3600)["auction"]

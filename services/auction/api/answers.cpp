@@ -10,6 +10,7 @@
 #include "common/http/client/cluster_service_client.h"
 #include "common/http/invalid_field.h"
 #include "common/http/piece_stream.h"
+#include "services/auction/api/secret_bids.h"
 #include "services/auction/json/lot_fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
@@ -80,6 +81,9 @@ Response refused(std::string body, const char* code) {
 
 Response over_limit(std::int64_t left_units) {
     constexpr std::int64_t cent = Money::units_per_whole / 100;
+    if (left_units == undisclosed_units) {
+        return refused(R"({"ok":false,"message":"This bid exceeds your limit"})", "over_limit");
+    }
     return refused(R"({"ok":false,"message":"This bid exceeds your limit: )" +
                        format_two_decimals({left_units - left_units % cent}) +
                        R"( is left","left":)" +

@@ -9,8 +9,10 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/tracing/trace.h"
 #include "services/auction/api/answers.h"
+#include "services/auction/api/ceiling.h"
 #include "services/auction/api/consignor_fields.h"
 #include "services/auction/api/house_tasks.h"
+#include "services/auction/api/secret_bids.h"
 #include "services/auction/book/action_traits.h"
 #include "services/auction/book/merging/name_on_lot.h"
 #include "services/auction/house/admission.h"
@@ -239,6 +241,10 @@ void Submitter::admit(Command&& command, Sender sender) {
     const Reply& reply = sender.reply;
     const SubmitError hold = house_.hold_on(command);
     if (hold != SubmitError::none && !book.first_outcome(command)) return reply(answer_for(hold));
+    if (house_.rules_version() < Command::rules_of_0_8) {
+        const auto refused = check_and_remove_ceiling(command, book);
+        if (refused) return reply(for_current_leader(render)(*refused));
+    }
     if (answer_if_final(command, sender) || answer_if_missed(command, sender)) return;
     if (command.idempotency && cannot_spend(caller, book.accounts())) {
         Command without_key = command;
@@ -382,7 +388,8 @@ bool Submitter::answer_if_missed(const Command& command, Sender& sender) {
 
 void Submitter::answer(const Render& render, const SaltHeader& salts, const Outcome& outcome,
                        bool is_replayed, const Reply& respond) {
-    Response response = render(outcome);
+    const auto censored = without_earlier_secrets(outcome, respond.caller, house_.live().book());
+    Response response = render(censored ? *censored : outcome);
     if (is_replayed && outcome.code != OutcomeCode::key_reused) {
         response.headers.set(replayed_header, "true");
     }

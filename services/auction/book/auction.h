@@ -85,6 +85,8 @@ struct RuleState {
     std::int64_t opened_us = 0;         // when it opened or will open
     std::int64_t first_end_us = 0;      // the end without extensions; 0: none
     std::vector<Extension> extensions;  // by bid number
+    // The lowest purchase_price() that was later raised or removed; recorded from format 36 on.
+    std::optional<Money> price_before_raise;
 
     // Secret. The leader's maximum; not used while there is no leader.
     Money maximum;

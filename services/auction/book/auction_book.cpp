@@ -482,7 +482,7 @@ Outcome AuctionBook::decide(Auction& auction, const BuyNow& purchase, const Comm
                                                 affordable_units(*this, auction, purchase.bidder,
                                                                  limits::max_money_units, command),
                                                 OutcomeCode::not_for_sale, [&](RulesEngine& rules) {
-                                                    return rules.buy_now(purchase.bidder, caller);
+                                                    return rules.buy_now(purchase, caller);
                                                 }));
 }
 

@@ -90,6 +90,8 @@ struct CloseAuction {
 struct BuyNow {
     AuctionId auction_id = 0;
     std::string bidder;
+    // The highest price that the bidder accepts. No value: any price that was not raised.
+    std::optional<Money> ceiling = {};
     bool operator==(const BuyNow&) const = default;
 };
 
@@ -155,6 +157,7 @@ struct AnswerLotOffer {
     AuctionId auction_id = 0;
     std::string bidder;
     bool accepts = false;
+    std::optional<Money> ceiling = {};  // as in BuyNow
     bool operator==(const AnswerLotOffer&) const = default;
 };
 

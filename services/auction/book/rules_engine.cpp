@@ -41,7 +41,7 @@ Lead lowest_lead(const Auction& auction) {
 RulesEngine::Decision RulesEngine::bid(const Offer& offer, const std::string* caller) {
     if (const auto refusal = refusal_of(rules(), offer, caller)) return {*refusal};
     if (rules().is_sealed()) return bid_sealed(offer);
-    if (rules().format == Format::dutch) return accept_falling_price(offer.bidder, offer.amount);
+    if (rules().format == Format::dutch) return accept_falling_price(offer);
     return rules().is_live ? bid_live(offer) : bid_rising(offer);
 }
 
@@ -68,12 +68,10 @@ RulesEngine::Decision RulesEngine::bid_sealed(const Offer& offer) {
     return {OutcomeCode::accepted};
 }
 
-RulesEngine::Decision RulesEngine::accept_falling_price(const std::string& bidder,
-                                                        std::optional<Money> limit) {
-    const Money price =
-        rules().dutch->price_at(auction_.starting_bid, rule_state().opened_us, now_us_);
-    if (limit && *limit < price) return {OutcomeCode::too_low};
-    return buy(bidder, price);
+RulesEngine::Decision RulesEngine::accept_falling_price(const Offer& offer) {
+    const Money price = purchase_price(auction_, log_us_).value_or(Money());
+    if (offer.amount < price) return {OutcomeCode::too_low};
+    return buy(offer.bidder, price);
 }
 
 RulesEngine::Decision RulesEngine::bid_rising(const Offer& offer) {
@@ -117,14 +115,17 @@ void RulesEngine::append(const Ruling& ruling, const Lead& before, const Offer& 
     append(ruling.lead.bidder, ruling.lead.price, lost);
 }
 
-RulesEngine::Decision RulesEngine::buy_now(const std::string& bidder, const std::string* caller) {
-    // There is no amount to check. The starting bid passes, since it was checked before.
-    if (const auto refusal = refusal_of(rules(), {bidder, auction_.starting_bid}, caller)) {
-        return {*refusal};
-    }
-    if (rules().format == Format::dutch) return accept_falling_price(bidder, std::nullopt);
-    if (!can_buy_now(rules(), lead_of(auction_))) return {OutcomeCode::not_for_sale};
-    return buy(bidder, *rules().buy_now_price);
+RulesEngine::Decision RulesEngine::buy_now(const BuyNow& purchase, const std::string* caller) {
+    // There is no bid to check. The starting bid passes, since it was checked before.
+    const auto refusal = refusal_of(rules(), {purchase.bidder, auction_.starting_bid}, caller);
+    if (refusal) return {*refusal};
+    const auto price = purchase_price(auction_, log_us_);
+    const bool is_for_sale = rules().dutch || can_buy_now(rules(), lead_of(auction_));
+    if (!price || !is_for_sale) return {OutcomeCode::not_for_sale};
+    const Money ceiling =
+        purchase.ceiling.value_or(rule_state().price_before_raise.value_or(*price));
+    if (*price > ceiling) return {OutcomeCode::price_changed};
+    return buy(purchase.bidder, *price);
 }
 
 RulesEngine::Decision RulesEngine::buy(const std::string& bidder, Money price) {
@@ -278,6 +279,23 @@ AuctionResult current_result(const Auction& auction) {
     if (corrected == nullptr) return result_of(auction);
     return {corrected->price ? Kind::sold : Kind::unsold, corrected->bidder,
             corrected->price.value_or(Money())};
+}
+
+std::optional<Money> purchase_price(const Auction& auction, std::int64_t log_us) {
+    const AuctionRules& rules = auction.rules_or_plain();
+    if (!rules.dutch) return rules.buy_now_price;
+    if (auction.status == AuctionStatus::scheduled) return auction.starting_bid;
+    return rules.dutch->price_at(auction.starting_bid, auction.rule_state->opened_us,
+                                 rules_time_us(auction, log_us) + auction.ahead_us);
+}
+
+void note_raised_price(Auction& auction, std::optional<Money> before, std::int64_t log_us,
+                       std::uint8_t rules_version) {
+    if (!before || rules_version < Command::rules_of_0_8) return;
+    const auto after = purchase_price(auction, log_us);
+    if (after && *after <= *before) return;
+    auto& lowest = auction.rule_state->price_before_raise;
+    lowest = std::min(lowest.value_or(*before), *before);
 }
 
 bool is_unsold_copy(const Auction& auction) {

@@ -47,7 +47,7 @@ class RulesEngine {
     };
     // `caller` is the account that sent the bid, if it must not be the seller; or null.
     Decision bid(const Offer& offer, const std::string* caller);
-    Decision buy_now(const std::string& bidder, const std::string* caller);
+    Decision buy_now(const BuyNow& purchase, const std::string* caller);
     Decision retract(const std::string& bidder);
     // The bid with which the house ends the lot. It needs no whole increment, and extends nothing.
     // REQUIRES: rising prices
@@ -65,7 +65,7 @@ class RulesEngine {
     Decision bid_sealed(const Offer& offer);
     Decision bid_live(const Offer& offer);
     Decision bid_rising(const Offer& offer);
-    Decision accept_falling_price(const std::string& bidder, std::optional<Money> limit);
+    Decision accept_falling_price(const Offer& offer);
     Decision buy(const std::string& bidder, Money price);
     // Appends to the list of bids.
     void append(const Ruling& ruling, const Lead& before, const Offer& offer);
@@ -138,6 +138,12 @@ void each_cost(const Auction& auction, auto each) {
         each(Cost{account_named(bid.bidder), bid.amount.units, scope_of(auction)});
     }
 }
+
+// The buy_now_price, or the falling price at this log time. Nothing if the lot has neither.
+std::optional<Money> purchase_price(const Auction& auction, std::int64_t log_us);
+// Call it after a change that may have raised purchase_price(), which was `before`.
+void note_raised_price(Auction& auction, std::optional<Money> before, std::int64_t log_us,
+                       std::uint8_t rules_version);
 
 // True for a copy that is only offered, was declined, or was taken back.
 bool is_unsold_copy(const Auction& auction);

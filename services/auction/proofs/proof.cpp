@@ -27,8 +27,8 @@ Offer offer_of(const JournalAct& act, std::size_t number) {
 }
 
 // An amount is public after the end if the price reached it while it stood, and so is each sealed
-// bid except the winner's in a Vickrey auction. All other secrets are public. The list had
-// `bid_count` bids before the act.
+// bid except the winner's in a Vickrey auction. So are the bidders. The list had `bid_count` bids
+// before the act.
 bool is_public(const Secret& secret, const JournalAct& act, const Auction& auction,
                const ReachedAmounts& reached, std::uint32_t bid_count) {
     if (secret.field != maximum_field && secret.field != amount_field) return true;
@@ -38,6 +38,26 @@ bool is_public(const Secret& secret, const JournalAct& act, const Auction& aucti
     const AuctionResult result = result_of(auction);
     return rules.format == Format::sealed_first_price || offer.bidder != result.winner ||
            offer.amount <= result.price;
+}
+
+bool misses_reserve(const Auction& auction) {
+    const AuctionRules& rules = auction.rules_or_plain();
+    return !reserve_met(rules,
+                        public_lead(auction, static_cast<std::uint32_t>(auction.bids.size())));
+}
+
+// 0 if the act has no maximum.
+Money highest_maximum_in(const JournalAct& act) {
+    Money highest;
+    if (!act.action) return highest;
+    if (const auto* bid = std::get_if<PlaceBid>(&*act.action)) {
+        if (bid->is_maximum) highest = bid->amount;
+    } else if (const auto* bids = std::get_if<PlaceBids>(&*act.action)) {
+        for (const Offer& offer : bids->offers) {
+            if (offer.is_maximum) highest = std::max(highest, offer.amount);
+        }
+    }
+    return highest;
 }
 
 }  // namespace
@@ -71,7 +91,8 @@ ProofWriter::ProofWriter(const Auction& auction, std::string_view log_id)
     : header_(proof_header(log_id, std::to_string(auction.id), auction.journal.acts,
                            to_hex(bytes_of(auction.journal.head)))),
       acts_(auction.journal.acts),
-      reached_(reached_amounts(auction)) {}
+      reached_(reached_amounts(auction)),
+      misses_reserve_(reached_ && misses_reserve(auction)) {}
 
 void ProofWriter::append_piece(const Auction& auction, std::string& out) {
     constexpr std::uint32_t piece_acts = 256;
@@ -90,6 +111,10 @@ void ProofWriter::append_piece(const Auction& auction, std::string& out) {
 }
 
 void ProofWriter::append_act(const Auction& auction, std::string& out) {
+    if (misses_reserve_) {
+        JournalPlace same = place_;
+        highest_maximum_ = std::max(highest_maximum_, highest_maximum_in(read_act(auction, same)));
+    }
     const std::string line = read_line(auction, place_, before_);
     before_ = sha256_of({line});
     out += line;
@@ -100,12 +125,22 @@ void ProofWriter::append_openings(const Auction& auction, std::string& out) {
     const std::uint32_t bid_count = place_.bid_count;
     const JournalAct act = read_act(auction, place_);
     for (const auto& secret : secrets_of(auction, act)) {
-        if (!is_public(secret, act, auction, *reached_, bid_count)) continue;
+        const bool opens = secret.reserve ? opens_reserve(auction, *secret.reserve)
+                                          : is_public(secret, act, auction, *reached_, bid_count);
+        if (!opens) continue;
         const Salt salt = salt_of(auction.journal, act.index, act.time_us, secret);
         out += opening_line(place_.n, secret.field, secret.offer, to_hex(bytes_of(salt)),
                             secret.value);
         out += '\n';
     }
+}
+
+// A lot that has missed its reserve may be offered again, so its reserves stay closed. But a
+// maximum may have lifted the price to one, before that bid was taken back. The list of bids shows
+// such a reserve already, and the replay needs it.
+bool ProofWriter::opens_reserve(const Auction& auction, Money reserve) const {
+    if (!misses_reserve_) return true;
+    return reached_ && highest_maximum_ >= reserve && reached_->contains(auction, {"", reserve}, 0);
 }
 
 std::string proof_of(const Auction& auction, std::string_view log_id) {

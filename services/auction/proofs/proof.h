@@ -30,11 +30,14 @@ class ProofWriter {
 
     void append_act(const Auction& auction, std::string& out);
     void append_openings(const Auction& auction, std::string& out);
+    bool opens_reserve(const Auction& auction, Money reserve) const;
 
     Stage stage_ = Stage::header;
     std::string header_;
     std::uint32_t acts_;
     std::optional<ReachedAmounts> reached_;  // nothing: all secrets stay closed
+    bool misses_reserve_;
+    Money highest_maximum_;  // of the acts so far; only if the lot misses its reserve
     JournalPlace place_;
     Digest before_{};
 };

@@ -190,6 +190,10 @@ ProofReport check_proof(std::string_view proof, const std::optional<std::string_
                     " secret, since no price has reached it; the highest possible amount "
                     "leads to the same prices");
             }
+            if (replayed.has_closed_reserve) {
+                notes.emplace_back(
+                    "the reserve stays secret; the proof cannot show that the price was below it");
+            }
             own.check_result(replayed, notes);
             if (!replayed.results.empty()) {
                 notes.push_back("the lot was " + in_words(replayed.results.rbegin()->second));

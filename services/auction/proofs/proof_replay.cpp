@@ -1,6 +1,7 @@
 #include "services/auction/proofs/proof_replay.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "common/base/json.h"
@@ -21,6 +22,9 @@ namespace {
 
 using nlohmann::json;
 using Fault = ProofReport::Fault;
+
+// A line does not record the ceiling of a purchase.
+constexpr Money any_price{limits::max_money_units};
 
 // The price of the leading bid after each act; 0 where nobody leads.
 std::vector<Money> prices_of(const ProofChain& chain) {
@@ -56,6 +60,7 @@ class Replay {
             if (is_over(auction.status)) replayed.results[act.n] = current_result(auction);
         }
         replayed.assumed = assumed_;
+        replayed.has_closed_reserve = has_closed_reserve_;
         return replayed;
     }
 
@@ -134,6 +139,8 @@ class Replay {
             live.auction_id = id_;
             const LiveLot* const lot = book_.find(id_)->live();
             if (!left_out_.empty() && lot != nullptr) live.sequence = lot->sequence;
+            // The price may have met a closed reserve until its bid was undone.
+            if (is_reserve_closed_ && live.move.act == LiveAct::sell) live.move.force = true;
             // A line does not record which Hammer::Edition accepted the name of a winner, so these
             // acts are replayed with the older one, which is more lenient about that.
             const bool names_winner =
@@ -155,7 +162,7 @@ class Replay {
             }
             apply(act, std::move(bids));
         } else if (kind == "buy_now") {
-            apply(act, BuyNow{id_, read_bidder(act.object)});
+            apply(act, BuyNow{id_, read_bidder(act.object), any_price});
         } else if (kind == "retract") {
             const std::string bidder = read_bidder(act.object);
             hidden_.note_retraction(act.n, bidder);
@@ -198,8 +205,8 @@ class Replay {
             offer.passed_over = act.object.value("passed_over", std::vector<std::string>());
             apply_lot_offer(act, std::move(offer));
         } else if (kind == "accept_lot" || kind == "decline_lot") {
-            apply_lot_offer(act,
-                            AnswerLotOffer{id_, read_bidder(act.object), kind == "accept_lot"});
+            apply_lot_offer(
+                act, AnswerLotOffer{id_, read_bidder(act.object), kind == "accept_lot", any_price});
         } else if (kind == "set_clock") {
             clock_offset_us_ += act.object.at("offset_us").get<std::int64_t>();
             // With a start time in the future, the auction does not count as recently created, so
@@ -215,11 +222,44 @@ class Replay {
     // journal requires a seed, but its value does not matter.
     static std::string any_seed() { return std::string(limits::seed_bytes, '0'); }
 
-    json with_reserve(const ProofAct& act) const {
+    json with_reserve(const ProofAct& act) {
         json request = act.object;
-        if (request.value("reserve", json()).is_object())
-            request["reserve"] = opened(act, "reserve");
+        if (!request.contains("reserve")) return request;
+        is_reserve_closed_ = false;
+        if (!request["reserve"].is_object()) return request;
+        const json* const value = chain_.opened(act.n, "reserve", 0);
+        is_reserve_closed_ = value == nullptr;
+        has_closed_reserve_ = has_closed_reserve_ || is_reserve_closed_;
+        request["reserve"] =
+            value != nullptr ? *value : parse_json(format_decimal(assumed_reserve(act)));
         return request;
+    }
+
+    // The highest reserve that the rules allow from this act until the next one that sets a
+    // reserve. A closed reserve has lifted no price, so no higher one would have either.
+    Money assumed_reserve(const ProofAct& act) const {
+        const Auction* const lot = book_.find(id_);
+        AuctionRules rules = lot == nullptr ? AuctionRules() : lot->rules_or_plain();
+        Money most{limits::max_money_units};
+        if (lot != nullptr && may_have_bids(*lot)) most = rules.reserve.value_or(most);
+        std::int64_t step = 1;
+        for (const ProofAct& later : std::span(chain_.acts()).subspan(act.n - 1)) {
+            const json& line = later.object;
+            if (later.n != act.n && line.contains("reserve")) break;
+            const Fields fields(line);
+            if (line.contains("rules") && line.at("live") != rules.is_live) {
+                rules.is_live = !rules.is_live;
+                rules.buy_now_price.reset();
+            }
+            if (line.contains("buy_now_price")) rules.buy_now_price.reset();
+            if (const auto price = fields.find("buy_now_price"))
+                rules.buy_now_price = price->money();
+            if (line.contains("currency"))
+                rules.currency = find_currency(text_member(line, "currency"));
+            most = std::min(most, rules.buy_now_price.value_or(most));
+            step = std::max(step, rules.smallest_units());
+        }
+        return {most.units - most.units % step};
     }
 
     void create(const ProofAct& act) {
@@ -427,6 +467,8 @@ class Replay {
     std::int64_t last_time_us_ = 1;
     std::int64_t clock_offset_us_ = 0;
     std::size_t assumed_ = 0;
+    bool is_reserve_closed_ = false;   // the present one
+    bool has_closed_reserve_ = false;  // any so far
 };
 
 }  // namespace

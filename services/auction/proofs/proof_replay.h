@@ -21,6 +21,7 @@ std::string in_words(const AuctionResult& result);
 
 struct Replayed {
     std::size_t assumed = 0;  // amounts that nobody has opened
+    bool has_closed_reserve = false;
     // After each act from the end of the auction on, by the number of the act.
     std::map<std::uint64_t, AuctionResult> results;
 };

@@ -59,14 +59,17 @@ std::string read_mailed_code(const json& object) {
 
 Task<Response> SignInAPI::describe_caller(JSONRequest request) {
     json account;
+    json secret_bids;
     try {
         const auto caller = co_await parts_.lookup.find(request);
         if (caller) account = caller->to_json();
+        if (caller) secret_bids = caller->secret_bids;
     } catch (const HTTPError& error) {
         if (error.status() != 401) throw;
         // A browser must forget a cookie that has expired, since all of its writes would get 401.
         request.set_response_header("Set-Cookie", delete_cookie(parts_.public_url));
     }
+    if (request.query("bidder")) secret_bids = co_await parts_.lookup.find_maximums(request);
     std::string target = "/sign_in";
     if (!account.is_null()) target += "?account=" + json_text(account["number"]);
     json ways = co_await parts_.people.try_to_read(request, target);
@@ -79,6 +82,7 @@ Task<Response> SignInAPI::describe_caller(JSONRequest request) {
               {"sign_in", json::array({"link"})}};
     body.update(ways);
     body["account"] = account;
+    if (!secret_bids.is_null()) body["secret_bids"] = secret_bids;
     co_return JSONResponse(200, body);
 }
 

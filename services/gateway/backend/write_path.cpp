@@ -110,12 +110,13 @@ void WritePath::bulk(const JSONRequest& request, std::uint64_t auction_id, Callb
 }
 
 void WritePath::send_action(const JSONRequest& request, std::uint64_t auction_id,
-                            const std::string& action, const std::string& bidder,
-                            Callback callback) {
+                            const std::string& action, const std::string& bidder, Callback callback,
+                            std::optional<Money> ceiling) {
     std::string body;
     {
         JSONObject object(body);
         add_bidder(object, bidder);
+        if (ceiling) object.money("amount", *ceiling);
     }
     send(auctions_, request, auction_id, auction_path(auction_id, action), std::move(body),
          std::move(callback));

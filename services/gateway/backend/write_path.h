@@ -67,7 +67,8 @@ class WritePath {
     void bulk(const JSONRequest& request, std::uint64_t auction_id, Callback callback);
     // `action`: "buy_now", "retract" or "cancel". With the bidder "" it is the caller's account.
     void send_action(const JSONRequest& request, std::uint64_t auction_id,
-                     const std::string& action, const std::string& bidder, Callback callback);
+                     const std::string& action, const std::string& bidder, Callback callback,
+                     std::optional<Money> ceiling = {});
 
     // A correction can lower the price, which the bidding service learns a moment later. So later
     // bids on this auction go past that service.

@@ -13,6 +13,7 @@
 #include "common/http/headers.h"
 #include "common/http/static_files.h"
 #include "services/contract/api/unknown_names.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/json_reader.h"
 #include "services/gateway/lots/bulk_create.h"
@@ -99,11 +100,21 @@ void AuctionsAPI::place_bids(const JSONRequest& request, const Responder& respon
 }
 
 void AuctionsAPI::send_action(const JSONRequest& request, const Responder& respond) {
+    send_for_bidder(request, std::nullopt, respond);
+}
+
+void AuctionsAPI::send_purchase(const JSONRequest& request, const Responder& respond) {
+    const auto amount = Fields(request.object()).find("amount");
+    send_for_bidder(request, amount ? std::optional(amount->money()) : std::nullopt, respond);
+}
+
+void AuctionsAPI::send_for_bidder(const JSONRequest& request, std::optional<Money> ceiling,
+                                  const Responder& respond) {
     const std::string bidder = read_bidder(request.object(), request.caller());
     const std::string path = path_after_api(request);
     const auto end_of_id = path.find('/', std::string_view("/auctions/").size());
     writes_.send_action(request, auction_id_of(request), path.substr(end_of_id + 1), bidder,
-                        respond);
+                        respond, ceiling);
 }
 
 void AuctionsAPI::close(const JSONRequest& request, const Responder& respond) {

@@ -30,6 +30,8 @@ class AuctionsAPI {
     void place_bids(const JSONRequest& request, const Responder& respond);
     // Sends the action of a bidder, which the end of the path names.
     void send_action(const JSONRequest& request, const Responder& respond);
+    // The same with `amount`, the highest price that the bidder accepts.
+    void send_purchase(const JSONRequest& request, const Responder& respond);
     void close(const JSONRequest& request, const Responder& respond);
     Task<Response> cancel(JSONRequest request, CallerCheck check);
     Task<Response> correct(JSONRequest request, CallerCheck check);
@@ -38,6 +40,8 @@ class AuctionsAPI {
     void read(const JSONRequest& request, const Responder& respond);
 
   private:
+    void send_for_bidder(const JSONRequest& request, std::optional<Money> ceiling,
+                         const Responder& respond);
     void send_bid(const JSONRequest& request, BidInput&& bid, const Responder& respond);
     Task<> read_forgotten(JSONRequest request, Responder respond);
     // Calls `render` once the view includes ?min_index= and every write that this gateway has

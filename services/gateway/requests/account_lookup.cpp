@@ -27,6 +27,7 @@ std::optional<CallerAccount> parse_caller(const json& answer) {
     caller.is_consignor = answer.value("is_consignor", false);
     caller.limit = answer.at("limit");
     caller.committed = answer.at("committed");
+    caller.secret_bids = answer.value("secret_bids", json());
     caller.details = members(answer, {"commitments", "paddle", "merged", "guest_of", "card",
                                       "may_consent", "card_consents", "held_order", "from_code"});
     for (const auto& entry : answer.value("guest_of", nlohmann::json::array())) {
@@ -64,6 +65,14 @@ Task<std::optional<CallerAccount>> AccountLookup::find(JSONRequest request) cons
     Response answer = co_await pass_on(auctions_, auction_service_name,
                                        following(request, "GET", "/caller?level=linearizable"));
     co_return parse_caller(object_for(request, std::move(answer)));
+}
+
+Task<json> AccountLookup::find_maximums(JSONRequest request) const {
+    const std::string target =
+        "/maximums?level=linearizable&" + request.target().substr(request.target().find('?') + 1);
+    Response answer =
+        co_await pass_on(auctions_, auction_service_name, following(request, "GET", target));
+    co_return object_for(request, std::move(answer)).value("secret_bids", json());
 }
 
 Task<std::optional<CallerAccount>> AccountLookup::guess(const JSONRequest& request) const {

@@ -25,6 +25,7 @@ struct CallerAccount {
     nlohmann::json committed = 0.0;
     // Those of `commitments`, `paddle`, `merged` and `guest_of` that the account has.
     nlohmann::json details = nlohmann::json::object();
+    nlohmann::json secret_bids = nullptr;  // for GET /api/me; null if there are none
 
     // Strangers can make accounts, whose limit is 0 until an operator admits them. Consignors do
     // not learn who buys.
@@ -53,6 +54,8 @@ class AccountLookup {
     // The caller's account, which the response then names; nothing if the request has no
     // credential. Throws HTTPError for an invalid credential, or if the auction service fails.
     Task<std::optional<CallerAccount>> find(JSONRequest request) const;
+    // CallerAccount::secret_bids for the free name in the request's `?bidder=`.
+    Task<nlohmann::json> find_maximums(JSONRequest request) const;
     // For decisions that must not fail with the auction service: an unknown caller has no account.
     Task<std::optional<CallerAccount>> guess(const JSONRequest& request) const;
     // The same for an event stream. `then` may run after this object was destroyed.

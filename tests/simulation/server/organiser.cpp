@@ -11,6 +11,12 @@ namespace gavel::server_simulation {
 
 using nlohmann::json;
 
+namespace {
+
+constexpr int first_buy_now_price = 900;
+
+}  // namespace
+
 void Organiser::act() {
     if (world_.queue().happens(0.03)) {
         return writer_.write("POST", "/log/keys", json::object(), [this](const json& answer) {
@@ -44,7 +50,10 @@ void Organiser::change_sale() {
         json lot{{"sale_id", sales_.back()},
                  {"name", "lot " + std::to_string(writer_.writes())},
                  {"starting_bid", 5}};
-        lot["retractions"] = true;
+        const bool is_sealed = world_.queue().happens(0.2);
+        if (is_sealed) lot["format"] = "vickrey";
+        if (!is_sealed) lot["retractions"] = true;
+        if (!is_sealed) lot["buy_now_price"] = first_buy_now_price;
         if (lots_.size() % 2 == 0) lot["seller"] = consignor;
         if (lots_.size() % 4 == 2) lot["reserve"] = 8;  // above the price of a copy
         writer_.write("POST", "/auctions", lot, [this](const json& answer) {
@@ -91,7 +100,12 @@ void Organiser::change_lot() {
     const std::string id = lots_[static_cast<std::size_t>(queue.random(std::ssize(lots_)))];
     const std::string bidder = "p" + std::to_string(queue.random(2));
     const std::size_t amount = writer_.writes() + 5;
-    const std::int64_t choice = queue.random(16);
+    const std::int64_t choice = queue.random(18);
+    if (choice == 17) {
+        return writer_.write("PATCH", "/auctions/" + id,
+                             {{"buy_now_price", first_buy_now_price + amount}});
+    }
+    if (choice == 16) return buy_lot(id, bidder);
     if (choice >= 14) return copy_lot(id, bidder);
     if (choice >= 12)
         return writer_.write("POST", "/auctions/" + id + "/retract", {{"bidder", bidder}});
@@ -108,6 +122,16 @@ void Organiser::change_lot() {
     writer_.write("POST", "/auctions/" + id + "/corrections", correction, [this, id](const json&) {
         ++corrections_[id];
         ++world_.statistics().workload["corrections"];
+    });
+}
+
+// The buyer has seen only the first price.
+void Organiser::buy_lot(const std::string& id, const std::string& bidder) {
+    json purchase{{"bidder", bidder}};
+    if (world_.queue().happens(0.5)) purchase["amount"] = first_buy_now_price;
+    writer_.write("POST", "/auctions/" + id + "/buy_now", purchase, [this](const json& answer) {
+        if (answer["auction"]["current_bid"] == first_buy_now_price) return;
+        world_.report(Check::winners_offered_price, "a raised price is paid: " + json_text(answer));
     });
 }
 

@@ -30,6 +30,7 @@ class Organiser {
     void act();
     void change_sale();
     void change_lot();
+    void buy_lot(const std::string& id, const std::string& bidder);
     void copy_lot(const std::string& id, const std::string& bidder);
     void check_keys() const;
     void check_lot(const nlohmann::json& lot) const;

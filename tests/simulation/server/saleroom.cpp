@@ -264,7 +264,9 @@ void Saleroom::check_lot(const std::string& id, const Known& known) const {
     if (acts != known.acts) {
         world_.report(Check::writes_take_effect, "a live act is lost or doubled in " + proof->body);
     }
-    if (opens_unreached(lines)) world_.report(Check::secrets_wait, proof->body);
+    if (opens_unreached(lines) || shows_unreached(proof->body)) {
+        world_.report(Check::secrets_wait, proof->body);
+    }
     if (result.contains("winner")) check_winner(id, known, result, proof->body);
 }
 

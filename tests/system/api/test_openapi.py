@@ -180,6 +180,8 @@ class Walk(SystemTest):
         bid = self.walk("POST", path + "/bid", 200, {"amount": 70}, headers=ann.headers, **lot)
         self.assertRegex(bid.headers["gavel-salt"], "^[0-9a-f]{32}$")
         self.walk("GET", path + "/receipt", 200, headers=ann.headers, **lot)
+        self.walk("GET", "/api/me", 200, headers=ann.headers)
+        self.walk("GET", "/api/me", 200, query="?bidder=ann")
         self.walk("POST", "/api/log/keys", 201)
         self.walk("GET", "/api/log/keys", 200)
 
@@ -236,7 +238,8 @@ class Walk(SystemTest):
 
     def walk_ends(self, one: dict[str, str]) -> None:
         auction = "/api/auctions/{auction_id}"
-        self.walk("POST", auction + "/buy_now", 200, {"bidder": "ann"}, auction_id=self.dutch)
+        self.walk("POST", auction + "/buy_now", 200, {"bidder": "ann", "amount": 1000},
+                  auction_id=self.dutch)
         self.walk("POST", auction + "/buy_now", 409, {"bidder": "ann"}, **one)
         self.walk("POST", "/api/auctions/extend", 200, {"seconds": 600})
         self.walk("POST", "/api/auctions/extend", 400, {"seconds": 0})

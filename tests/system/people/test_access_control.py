@@ -216,6 +216,46 @@ class Secrets(HouseTest):
         self.assertIn("949.99", refused["message"])
         self.bid(ann, lot, 409, amount=301)
 
+    def test_a_later_session_learns_of_secret_bids_but_nothing_about_their_amounts(self):
+        def seen_by_the_desk(amount):
+            ann = self.one(limit=1000)
+            proxy = self.lot(proxy=True, currency="EUR")
+            sealed = self.lot(format="sealed_first_price", currency="EUR")
+            self.bid(ann, proxy, max_amount=amount)
+            self.bid(ann, sealed, amount=amount)
+            desk = sign_in(self.gavel, self.link(account=ann.number))
+            self.bid(desk, proxy, max_amount=200)  # above one amount, and below the other
+            self.bid(desk, sealed, amount=200)
+            me = self.ask(desk, "GET", "/me")
+            self.assertEqual([(bids["auction_id"], len(bids["times_us"]))
+                              for bids in me["secret_bids"]], [(proxy, 2), (sealed, 2)])
+            self.assertEqual(self.me(ann)["committed"], 2 * max(amount, 200))
+            other = self.lot(currency="EUR")
+            bulk = self.ask(desk, "POST", f"/auctions/{other}/bids/bulk",
+                            {"bids": [{"amount": 2000}]}, 409)
+            accounts = (me["account"], self.ask(desk, "GET", f"/accounts/{ann.number}")["account"])
+            return ([account["commitments"] for account in accounts], bulk["results"],
+                    self.bid(desk, other, 409, amount=2000))
+
+        self.assertEqual(seen_by_the_desk(123), seen_by_the_desk(345))
+
+    def test_a_voided_or_beaten_maximum_is_not_listed(self):
+        ann, bob = self.one(), self.one()
+        lot = self.lot(proxy=True, currency="EUR")
+
+        def count(person):
+            listed = self.ask(person, "GET", "/me").get("secret_bids", [])
+            return sum(len(bids["times_us"]) for bids in listed)
+
+        for amount in 100, 300:
+            self.bid(ann, lot, max_amount=amount)
+        self.assertEqual(count(ann), 2)
+        self.ask(HOUSE, "POST", f"/auctions/{lot}/corrections",
+                 {"kind": "void_bid", "bidder": ann.name, "reason": "other"})
+        self.assertEqual(count(ann), 1)
+        self.bid(bob, lot, max_amount=200)
+        self.assertEqual((count(ann), count(bob)), (0, 1))
+
     def test_a_clerk_looks_after_guests(self):
         clerk, lot = self.one("clerk"), self.lot()
         [card] = self.ask(clerk, "POST", "/accounts", {"limit": 10})["accounts"]

@@ -3,12 +3,14 @@
 
 from __future__ import annotations
 
+import json
 import time
 
 from harness.gavel_process import OPERATOR
 from harness.program import main
 from harness.sse import StreamReader
 from harness.system_test import SystemTest
+from harness.waiting import wait_for
 
 RULES = {"proxy": True, "increments": 5, "duration_seconds": 86_400}
 
@@ -75,6 +77,70 @@ class Rules(SystemTest):
         for secret in secrets[:3]:
             for text in texts:
                 self.assertNotIn(secret, text)
+
+    def test_nobody_buys_above_her_amount_or_at_a_raised_price_without_one(self):
+        gavel = self.platform(separate=True)
+        lots = [gavel.create("Vase", buy_now_price=100) for _ in range(3)]
+        raised, lowered_again, removed = lots
+        for lot, price in ((raised, 900), (lowered_again, 900), (lowered_again, 80),
+                           (removed, None), (removed, 900)):
+            self.assert_answer(
+                gavel.call("PATCH", f"/api/auctions/{lot['id']}", {"buy_now_price": price}), 200)
+        gavel.restart()
+
+        def buy(lot, **fields):
+            def decided():
+                answer = gavel.call("POST", f"/api/auctions/{lot['id']}/buy_now",
+                                    {"bidder": "ann", **fields})
+                return answer if answer.json.get("code") != "edited" and answer.status < 500 else None
+            answer = wait_for(decided, 20, "the pause after the edit ends").json
+            return answer["auction"]["price"] if "auction" in answer else answer["code"]
+
+        for lot in raised, removed:
+            self.assertEqual([buy(lot, amount=100), buy(lot), buy(lot, amount=1000)],
+                             ["price_changed", "price_changed", 900])
+        self.post(gavel, lowered_again, "buy_now", 400, bidder="ann", amount="much")
+        self.assertEqual(buy(lowered_again), 80)
+
+    def test_a_falling_price_that_has_gone_back_needs_an_amount(self):
+        gavel = self.platform()
+        lot = gavel.create("Tulips", format="dutch",
+                           dutch={"floor": 20, "step": 10, "interval_seconds": 1})
+        wait_for(lambda: time.time() > lot["opens_at"] + 1.1, 5, "the price has fallen")
+        self.assert_answer(
+            gavel.call("POST", "/api/auctions/extend", {"seconds": 600}, OPERATOR), 200)
+        for seen in {}, {"amount": 40}:
+            refused = self.post(gavel, lot, "buy_now", 409, bidder="ann", **seen)
+            self.assertEqual(refused["code"], "price_changed")
+        self.assertEqual(self.post(gavel, lot, "buy_now", bidder="ann", amount=50)["price"], 50)
+
+    def test_a_visitor_cannot_count_sealed_bids_or_see_that_there_are_none(self):
+        gavel = self.platform()
+        sealed = gavel.create("Sealed", format="vickrey")
+
+        def last_command():
+            head = json.loads(gavel.call("GET", "/api/log/head").text.splitlines()[0])
+            return head["index"], head["time_us"]
+
+        index, time_us = last_command()
+        wait_for(lambda: last_command()[1] > time_us, 15, "the log grows without a bid")
+        growth = []
+        for number in range(20):
+            index = last_command()[0]
+            self.post(gavel, sealed, "bid", bidder=f"guest {number}", amount=60 + number)
+            growth.append(last_command()[0] - index)
+        self.assertGreater(len(set(growth)), 3, growth)
+        self.assertEqual(len(self.post(gavel, sealed, "close")["bids"]), 20)
+
+    def test_a_free_name_finds_its_maximums_but_not_its_sealed_bids(self):
+        gavel = self.platform(separate=True)
+        lot, sealed = gavel.create("Proxy", **RULES), gavel.create("Sealed", format="vickrey")
+        self.post(gavel, lot, "bid", bidder="Änn", max_amount=200)
+        self.post(gavel, sealed, "bid", bidder="Änn", amount=200)
+        [found] = gavel.call("GET", "/api/me?bidder=%C3%A4nn").json["secret_bids"]
+        self.assertEqual((found["auction_id"], len(found["times_us"])), (lot["id"], 1))
+        self.assertNotIn("secret_bids", gavel.call("GET", "/api/me?bidder=bob").json)
+        self.assert_answer(gavel.call("GET", "/api/me?bidder=%231"), 400)
 
 
 if __name__ == "__main__":

@@ -61,6 +61,23 @@ class Proofs(SystemTest):
         self.assertEqual(answer.headers["content-type"], "application/jsonl")
         return answer.text
 
+    def test_the_proof_of_an_unsold_lot_keeps_the_reserve_closed_and_verifies(self):
+        gavel = self.platform()
+        for rules, bid in (({"proxy": True, "increments": 5}, {"max_amount": 700}),
+                           ({"buy_now_price": 5000, "currency": "EUR"}, {"amount": 700}),
+                           ({"format": "vickrey"}, {"amount": 700}), ({}, None)):
+            with self.subTest(rules):
+                auction = gavel.create("Lamp", reserve=4321.5, **rules)
+                if bid:
+                    self.bid(gavel, auction, bidder="ann", **bid)
+                self.assert_answer(gavel.call("POST", f"/api/auctions/{auction['id']}/close"), 200)
+                proof = self.proof(gavel, auction)
+                self.assertNotIn("4321.5", proof)
+                status, report = self.verify(proof)
+                self.assertEqual(status, 0, report)
+                self.assertIn("the reserve stays secret", report)
+                self.assertIn("the lot was unsold", report)
+
     def test_verify_accepts_a_proof_and_names_the_place_of_each_forgery(self):
         gavel = self.platform()
         auction = gavel.create("Lamp", **RULES)

@@ -30,6 +30,27 @@ class Purchases(ItemsTest):
     def seats_left(self) -> int:
         return self.ask("GET", self.hall, None, 200, {})["sale"]["seats_left"]
 
+    def test_a_guest_buys_at_a_raised_price_only_with_its_amount(self) -> None:
+        self.open_hall()
+        self.ask("PATCH", self.hall + "/items/1", {"tax_percent": 25})
+        self.ask("PATCH", self.hall + "/items/2", {"price": 30})
+        for line in TABLE, CHILD, {**CHILD, "amount": 0}:
+            self.assert_has(self.buy(line, status=409), code="price_changed")
+        self.assert_has(self.buy({**CHILD, "amount": 30}), total=30)
+        self.order(self.hall + "/items/2", bidder=f"#{self.ann.number}")  # the desk needs none
+
+    def test_a_lot_that_is_offered_again_for_more_is_accepted_only_with_its_amount(self) -> None:
+        self.gavel = self.platform()
+        lot = "/auctions/" + self.open_lot(self.sale())
+        self.ask("POST", lot + "/close")
+        self.ask("POST", lot + "/offer", {"bidder": "ann", "price": 10})
+        self.ask("POST", lot + "/offer/decline", {"bidder": "ann"})
+        self.ask("POST", lot + "/offer", {"bidder": "ann", "price": 90})
+        for seen in {}, {"amount": 10}:
+            refused = self.ask("POST", lot + "/offer/accept", {"bidder": "ann", **seen}, 409)
+            self.assert_has(refused, code="price_changed")
+        self.ask("POST", lot + "/offer/accept", {"bidder": "ann", "amount": 90})
+
     def test_only_the_desk_exceeds_the_capacity_and_releases_tickets(self) -> None:
         self.open_hall()
         bought = self.buy(TABLE, CHILD)

@@ -20,6 +20,7 @@
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/object_response.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/api/secret_bids.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/json/account_fields.h"
 #include "services/auction/json/house_profile.h"
@@ -152,6 +153,7 @@ class AccountsHandler : public JSONRequestHandler {
           submitter_(submitter),
           people_(people) {
         route("GET", "/caller", internal(AnsweredBy::leader), &AccountsHandler::get_caller);
+        route("GET", "/maximums", internal(AnsweredBy::any_node), &AccountsHandler::list_maximums);
         route("GET", "/accounts", internal(AnsweredBy::leader), &AccountsHandler::list_accounts);
         route("POST", "/accounts", internal(AnsweredBy::leader), &AccountsHandler::create_accounts);
         route("GET", "/accounts/<account>", internal(AnsweredBy::leader),
@@ -230,37 +232,31 @@ class AccountsHandler : public JSONRequestHandler {
         }
     }
 
-    // Only the reader's own sum has maximums and sealed bids.
-    void add_account(JSONMembers& out, AccountNumber number, AccountNumber reader,
-                     const Commitments& public_sums) const {
+    // Maximums and sealed bids count only in the sums of get_caller().
+    void add_account(JSONMembers& out, AccountNumber number, const Commitments& public_sums) const {
         out.begin("number") += std::to_string(number);
-        add_members(out, number, accounts().find(number)->rights.role,
-                    number == reader ? accounts().commitments(number) : public_sums);
+        add_members(out, number, accounts().find(number)->rights.role, public_sums);
     }
 
     // The members of one account's object, without its braces.
-    std::string account_members(AccountNumber number, AccountNumber reader) const {
+    std::string account_members(AccountNumber number) const {
         std::string text;
         JSONMembers members(text);
-        add_account(members, number, reader,
-                    number == reader ? Commitments() : book().public_commitments({number}).front());
+        add_account(members, number, book().public_commitments({number}).front());
         return text;
     }
 
-    Response account_response(AccountNumber number, AccountNumber reader) const {
-        return object_response(
-            200, [&](JSONObject& out) { out.members(account_members(number, reader)); });
+    Response account_response(AccountNumber number) const {
+        return object_response(200, [&](JSONObject& out) { out.members(account_members(number)); });
     }
 
     // Adds the list `accounts`. REQUIRES: they exist, and ascend
-    void add_accounts(JSONMembers& out, const std::vector<AccountNumber>& numbers,
-                      AccountNumber reader) const {
-        const bool is_own = numbers == std::vector{reader};
-        const auto sums = is_own ? std::vector<Commitments>(1) : book().public_commitments(numbers);
+    void add_accounts(JSONMembers& out, const std::vector<AccountNumber>& numbers) const {
+        const auto sums = book().public_commitments(numbers);
         JSONList list = out.list("accounts");
         for (std::size_t i = 0; i < numbers.size(); ++i) {
             JSONObject account = list.object();
-            add_account(account, numbers[i], reader, sums[i]);
+            add_account(account, numbers[i], sums[i]);
         }
     }
 
@@ -270,7 +266,9 @@ class AccountsHandler : public JSONRequestHandler {
         if (!caller.role) return out.null("account");
         const Account& account = *accounts().find(caller.number);
         out.begin("account") += std::to_string(caller.number);
-        add_members(out, caller.number, *caller.role, accounts().commitments(caller.number));
+        const std::vector<SecretBids> secrets = secret_bids_of(book(), caller.number);
+        add_members(out, caller.number, *caller.role, commitments_for(caller, secrets, book()));
+        add_secret_bids(out, secrets);
         append_own_entries(body, book(), caller.number);
         add_own_card(out, book(), caller, people_);
         if (caller.is_from_code) out.flag("from_code", true);
@@ -288,13 +286,24 @@ class AccountsHandler : public JSONRequestHandler {
         return answer;
     }
 
+    // Of the free name in `?bidder=`.
+    Response list_maximums(const JSONRequest& request) {
+        require_from_service(request);
+        const std::string name = normalize_input(request.query("bidder").value_or(""));
+        if (name.empty() || name.size() > limits::max_bidder_bytes || name.starts_with('#')) {
+            throw invalid_field("bidder", "bidder must be a name without an account");
+        }
+        return object_response(
+            200, [&](JSONObject& out) { add_secret_bids(out, maximums_of_name(book(), name)); });
+    }
+
     Response list_accounts(const JSONRequest& request) {
         const CallingAccount caller = caller_of(request);
         require(submitter_.mode(), Right::desk, caller, Relation::other);
         const AccountNumber last = accounts().last();
         const auto page = [&](const std::vector<AccountNumber>& numbers, const std::string& next) {
             return object_response(200, [&](JSONObject& out) {
-                add_accounts(out, numbers, caller.number);
+                add_accounts(out, numbers);
                 out.begin("next") += next;
             });
         };
@@ -325,7 +334,7 @@ class AccountsHandler : public JSONRequestHandler {
         require(submitter_.mode(),
                 caller.role == Role::clerk && !is_own ? Right::desk : Right::credentials, caller,
                 is_own ? Relation::self : Relation::other);
-        const std::string account = account_members(number, caller.number);
+        const std::string account = account_members(number);
         std::optional<bool> has_business;
         if (request.query("business") == "1")
             has_business = co_await has_open_business(house_, number);
@@ -422,7 +431,7 @@ class AccountsHandler : public JSONRequestHandler {
         create.lifetime_us = read_lifetime_us(object, limits::max_link_seconds);
         const auto render = [this, count = create.count](const Outcome& outcome) {
             return object_response(201, [&](JSONObject& out) {
-                add_accounts(out, numbers_from(outcome.account, count), house_account);
+                add_accounts(out, numbers_from(outcome.account, count));
             });
         };
         const bool has_list = Fields(object).find("paddles").has_value();
@@ -451,12 +460,12 @@ class AccountsHandler : public JSONRequestHandler {
         if (deletes && accounts().find(change.account)->state == AccountState::deleted) {
             // The caller repeats the deletion because the name was not erased.
             require(submitter_.mode(), Right::credentials, caller, Relation::other);
-            co_return co_await with_deletion_warning(
-                &house_, change.account, waiting_receipts_of(book(), change.account),
-                account_response(change.account, caller.number));
+            co_return co_await with_deletion_warning(&house_, change.account,
+                                                     waiting_receipts_of(book(), change.account),
+                                                     account_response(change.account));
         }
         if (caller.number == change.account) check_own_change(change, caller);
-        const Render render = render_account(caller.number);
+        const Render render = render_account();
         if (!deletes) co_return co_await submitter_.submit(request, change, render);
         if (caller.number == change.account && !is_active_operator(change.account)) {
             bool is_bound = has_recent_stake(book(), change.account);
@@ -476,10 +485,9 @@ class AccountsHandler : public JSONRequestHandler {
                                                  std::move(deleted));
     }
 
-    Render render_account(AccountNumber reader) const {
-        return on_success([this, reader](const Outcome& outcome) {
-            return account_response(outcome.account, reader);
-        });
+    Render render_account() const {
+        return on_success(
+            [this](const Outcome& outcome) { return account_response(outcome.account); });
     }
 
     // For the streams of gateways: pairs of a merged account and its holder.
@@ -501,7 +509,7 @@ class AccountsHandler : public JSONRequestHandler {
             throw invalid_field("into", "into must be the number of another account");
         }
         const MergeAccounts both{number, *into};
-        Response merged = co_await submitter_.submit(request, both, render_account(caller.number));
+        Response merged = co_await submitter_.submit(request, both, render_account());
         if (merged.status != 200) co_return merged;
         const People::Change move_person{.account = both.into, .patch = {}, .is_merge = true};
         co_await people_.change(move_person);

@@ -3,6 +3,7 @@
 #include "common/base/json.h"
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
+#include "services/auction/api/ceiling.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/contract/api/unknown_names.h"
 #include "services/contract/input.h"
@@ -61,9 +62,9 @@ class BidsHandler : public JSONRequestHandler {
         route("POST", "/auctions/<auction_id>/bids/bulk", internal(AnsweredBy::leader),
               &BidsHandler::place_bids);
         route("POST", "/auctions/<auction_id>/buy_now", internal(AnsweredBy::leader),
-              &BidsHandler::send<BuyNow>);
+              &BidsHandler::buy_now);
         route("POST", "/auctions/<auction_id>/retract", internal(AnsweredBy::leader),
-              &BidsHandler::send<RetractBids>);
+              &BidsHandler::retract);
     }
 
   private:
@@ -89,11 +90,16 @@ class BidsHandler : public JSONRequestHandler {
             respond);
     }
 
-    // Submits an action whose only fields are the auction and the bidder.
-    template <class T>
-    void send(const JSONRequest& request, const Responder& respond) {
-        T action{auction_id_of(request), read_bidder(request.object(), request.caller())};
-        submitter_.submit(request, std::move(action), submitter_.render_auction(request, 200),
+    void buy_now(const JSONRequest& request, const Responder& respond) {
+        BuyNow purchase{auction_id_of(request), read_bidder(request.object(), request.caller()),
+                        read_ceiling(request.object())};
+        submitter_.submit(request, std::move(purchase), submitter_.render_auction(request, 200),
+                          respond);
+    }
+
+    void retract(const JSONRequest& request, const Responder& respond) {
+        RetractBids bids{auction_id_of(request), read_bidder(request.object(), request.caller())};
+        submitter_.submit(request, std::move(bids), submitter_.render_auction(request, 200),
                           respond);
     }
 

@@ -3,6 +3,7 @@
 
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
+#include "services/auction/api/ceiling.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/reserve_warning.h"
 #include "services/auction/api/resources/handlers.h"
@@ -80,9 +81,10 @@ class SettlementHandler : public JSONRequestHandler {
     template <bool accepts>
     void answer_lot_offer(const JSONRequest& request, const Responder& respond) {
         const AuctionId id = auction_id_of(request);
-        submitter_.submit(
-            request, AnswerLotOffer{id, read_bidder(request.object(), request.caller()), accepts},
-            submitter_.render_auction(request, 200), respond);
+        AnswerLotOffer answer{id, read_bidder(request.object(), request.caller()), accepts};
+        if (accepts) answer.ceiling = read_ceiling(request.object());
+        submitter_.submit(request, std::move(answer), submitter_.render_auction(request, 200),
+                          respond);
     }
 
     Task<Response> correct(JSONRequest request) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "services/auction/book/decisions/outcomes.h"
+#include "services/auction/book/rules_engine.h"
 
 namespace gavel::auction {
 namespace {
@@ -145,7 +146,9 @@ void AuctionBook::move_lot(Auction& auction, std::int64_t by_us, std::string ent
 
 void AuctionBook::shift_clock(Auction& auction, std::int64_t change_us) {
     const Change change(*this, auction);
+    const auto price = purchase_price(auction, time_us_);
     auction.ahead_us += change_us;
+    note_raised_price(auction, price, time_us_, rules_version_);
 }
 
 }  // namespace gavel::auction

@@ -17,11 +17,8 @@ namespace {
 
 // The price that everybody sees.
 Money shown_price(const Auction& auction, std::int64_t now_us) {
-    const bool falls = auction.rule_state && auction.rule_state->rules.dutch;
-    if (!falls || is_over(auction.status)) return auction.current_bid();
-    return auction.rule_state->rules.dutch->price_at(
-        auction.starting_bid, auction.rule_state->opened_us,
-        rules_time_us(auction, now_us) + auction.ahead_us);
+    if (!auction.rules_or_plain().dutch || is_over(auction.status)) return auction.current_bid();
+    return purchase_price(auction, now_us).value_or(Money());
 }
 
 // True if the leader's maximum has already been exposed: Gavel placed an automatic bid for the

@@ -32,7 +32,9 @@ Outcome AuctionBook::decide(Auction& auction, const EditAuction& edit, const Com
     keep_lines(auction);
     ++auction.edits->count;
     auction.edits->last_us = time_us_;
+    const auto price = purchase_price(auction, time_us_);
     change_lot(auction, edit);
+    note_raised_price(auction, price, time_us_, rules_version_);
     if (sets_end) set_end(auction, end_us);
     if (auction.place && sets_end) {
         auction.place->has_own_end = end_us != 0 || auction.live() != nullptr;

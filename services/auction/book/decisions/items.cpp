@@ -130,6 +130,11 @@ Outcome AuctionBook::decide(const SetItem& change, const Command& command) {
         give_seats_to_orders(*sale, id, after);
         admit_buyers_of(*sale, accounts_, id);
     }
+    const std::int64_t cost = before.details.unit_cost();
+    if (command.rules_version >= Command::rules_of_0_8 && !before.details.is_appeal() &&
+        after.unit_cost() > cost) {
+        sale->items[id].cost_before_raise = std::min(before.cost_before_raise.value_or(cost), cost);
+    }
     sale->items[id].details = std::move(after);
     if (is_new && command.rules_version >= Command::rules_with_bill_marks) {
         sale->items[id].created_us = time_us_;

@@ -38,6 +38,15 @@ bool has_no_bidders(const Auction& auction) {
            current_result(auction).kind == AuctionResult::Kind::unsold;
 }
 
+// A lot without bidders can be offered to the same person several times.
+Money lowest_price_for(const Person& buyer, const Settlement& settlement) {
+    Money lowest{limits::max_money_units};
+    for (const LotOffer& offer : settlement.offers) {
+        if (buyer.is(offer.bidder)) lowest = std::min(lowest, offer.price);
+    }
+    return lowest;
+}
+
 // The accounts that the action may give a name, or delete.
 std::vector<AccountNumber> accounts_renamed_by(const Action& action) {
     if (const auto* const both = std::get_if<MergeAccounts>(&action)) return {both->into};
@@ -211,6 +220,10 @@ Outcome AuctionBook::decide(Auction& auction, const AnswerLotOffer& answer,
         // A guest is not told what has become of another account.
         if (is_unsold_copy(auction) && has_lost_consignor(*this, auction)) {
             return outcome_for(auction, OutcomeCode::no_lot_offer);
+        }
+        if (command.rules_version >= Command::rules_of_0_8 &&
+            offer->price > answer.ceiling.value_or(lowest_price_for(buyer, *auction.settlement))) {
+            return outcome_for(auction, OutcomeCode::price_changed);
         }
         const auto affordable =
             affordable_units(*this, auction, answer.bidder, offer->price.units, command);

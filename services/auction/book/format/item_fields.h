@@ -46,11 +46,12 @@ void fields(Is<ItemDetails> auto& details, auto& codec) {
 
 void fields(Is<Item> auto& item, auto& codec) {
     codec(item.details, item.count, item.total);
-    codec.numbered(field<1, 21>(item.givers),       //
-                   field<2, 21>(item.kept_orders),  //
-                   field<3, 25>(item.held),         //
-                   field<4, 29>(item.created_us),   //
-                   field<5, 33>(item.further_seats));
+    codec.numbered(field<1, 21>(item.givers),         //
+                   field<2, 21>(item.kept_orders),    //
+                   field<3, 25>(item.held),           //
+                   field<4, 29>(item.created_us),     //
+                   field<5, 33>(item.further_seats),  //
+                   field<6, 36>(item.cost_before_raise));
 }
 
 void fields(Is<Order> auto& order, auto& codec) {

@@ -458,11 +458,15 @@ void fields(NamesOnlyAuction auto& action, auto& codec) {
     codec(action.auction_id);
 }
 
-template <class T>
-concept NamesBidder = Is<T, BuyNow> || Is<T, RetractBids>;
-void fields(NamesBidder auto& action, auto& codec) {
-    codec(action.auction_id, action.bidder);
-    require_length(action.bidder, limits::max_bidder_bytes, codec);
+void fields(Is<BuyNow> auto& purchase, auto& codec) {
+    codec(purchase.auction_id, purchase.bidder);
+    codec.numbered(field<1, 36>(purchase.ceiling));
+    require_length(purchase.bidder, limits::max_bidder_bytes, codec);
+}
+
+void fields(Is<RetractBids> auto& retraction, auto& codec) {
+    codec(retraction.auction_id, retraction.bidder);
+    require_length(retraction.bidder, limits::max_bidder_bytes, codec);
 }
 
 void require_participants(const std::vector<std::string>& names, const auto& codec) {
@@ -565,6 +569,7 @@ void fields(Is<OfferLot> auto& offer, auto& codec) {
 
 void fields(Is<AnswerLotOffer> auto& answer, auto& codec) {
     codec(answer.auction_id, answer.bidder, answer.accepts);
+    codec.numbered(field<1, 36>(answer.ceiling));
     require_length(answer.bidder, limits::max_bidder_bytes, codec);
 }
 

@@ -123,8 +123,9 @@ inline constexpr std::string_view maximum_field = "max_amount";
 // A secret value of an act.
 struct Secret {
     std::string_view field;
-    std::size_t offer = 0;  // the index in the offers of PlaceBids, otherwise 0
-    std::string value;      // JSON
+    std::size_t offer = 0;              // the index in the offers of PlaceBids, otherwise 0
+    std::string value;                  // JSON
+    std::optional<Money> reserve = {};  // the same value, if it is a reserve
 };
 // The offer's line has a commitment instead of its amount, which reveals more than the list of
 // bids.

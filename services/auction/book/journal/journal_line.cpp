@@ -463,7 +463,7 @@ std::vector<Secret> secrets_of(const Auction& auction, const JournalAct& act) {
     std::vector<Secret> secrets;
     const AuctionRules& rules = auction.rule_state->rules;
     const auto add_reserve = [&secrets](const std::optional<Money>& reserve) {
-        if (reserve) secrets.push_back({"reserve", 0, json_of(*reserve)});
+        if (reserve) secrets.push_back({"reserve", 0, json_of(*reserve), reserve});
     };
     if (!act.action) {
         add_reserve(auction.edits ? auction.edits->first_reserve.value_or(rules.reserve)

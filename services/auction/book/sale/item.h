@@ -40,6 +40,12 @@ struct ItemDetails {
 
     bool is_appeal() const { return price == 0 && !is_free; }
     std::int64_t seats_per_unit() const { return seats == 0 ? 1 : seats; }
+    // The price of one unit with its tax, not rounded to the currency.
+    std::int64_t unit_cost() const {
+        return price_includes_tax
+                   ? price
+                   : price + static_cast<std::int64_t>(Units{price} * tax / hundred_percent);
+    }
     bool operator==(const ItemDetails&) const = default;
 };
 
@@ -54,6 +60,8 @@ struct Item {
     std::int64_t created_us = 0;  // log time; 0 before format 29
     // The seats of the units in `count` and `held`, apart from the first seat of each unit.
     std::int64_t further_seats = 0;
+    // The lowest unit_cost() that was later raised; recorded from format 36 on.
+    std::optional<std::int64_t> cost_before_raise = {};
 
     // REQUIRES: it has a stock
     std::int64_t units_left() const { return details.stock.value_or(0) - count - held; }

@@ -140,7 +140,7 @@ void rule_state_fields(Is<RuleState> auto& state, auto& remarks, Codec& codec) {
     if (has_maximum) codec(state.maximum);
     codec(state.offers, state.sealed);
     if (state.rules.is_live) codec(state.live);
-    codec.numbered(field<1, 22>(state.withdrawals));
+    codec.numbered(field<1, 22>(state.withdrawals), field<2, 36>(state.price_before_raise));
     codec.require(state.rules.is_live == static_cast<bool>(state.live), "a live lot has no stage");
     require_time(state.opened_us, codec);
     require_time(state.first_end_us, codec);

@@ -18,6 +18,19 @@ Units amount_of_order(const ItemDetails& details, const OrderLine& line) {
     return details.is_appeal() ? line.amount : Units{details.price} * line.quantity;
 }
 
+bool names_amount(const PlaceOrder& wanted, const OrderLine& line) {
+    return line.amount != 0 || std::ranges::count(wanted.free_items, line.item) != 0;
+}
+
+// True if a line names no amount, although the buyer may have seen a lower price.
+bool may_cost_more_than_seen(const Sale& sale, const PlaceOrder& wanted) {
+    return std::ranges::any_of(wanted.lines(), [&](const OrderLine& line) {
+        const Item& item = sale.items.at(line.item);
+        const std::int64_t cost = item.details.unit_cost();
+        return !names_amount(wanted, line) && cost > item.cost_before_raise.value_or(cost);
+    });
+}
+
 std::optional<OutcomeCode> refusal_of_amount(const Sale& sale, const PlaceOrder& wanted,
                                              const OrderLine& line) {
     const Item& item = sale.items.at(line.item);
@@ -26,9 +39,7 @@ std::optional<OutcomeCode> refusal_of_amount(const Sale& sale, const PlaceOrder&
     if (is_appeal ? line.amount == 0 || line.quantity != 1 : wanted.party.empty()) {
         return OutcomeCode::unfit_order;
     }
-    const bool names_amount =
-        line.amount != 0 || std::ranges::count(wanted.free_items, line.item) != 0;
-    if (names_amount && line.amount != amount) return OutcomeCode::price_changed;
+    if (names_amount(wanted, line) && line.amount != amount) return OutcomeCode::price_changed;
     if (!sale.details.currency.can_express({line.amount})) return OutcomeCode::too_fine;
     if (amount > limits::max_money_units) return OutcomeCode::too_high;
     const bool is_full =
@@ -171,6 +182,8 @@ std::optional<OutcomeCode> refusal_of_order(const Sale& sale, const PlaceOrder& 
         return OutcomeCode::too_fine;
     }
     const std::vector<Order> orders = new_orders(sale, wanted, context);
+    const bool is_own = orders.front().by.empty();
+    if (is_own && may_cost_more_than_seen(sale, wanted)) return OutcomeCode::price_changed;
     refusal = refusal_of_orderer(sale, orders, context.accounts);
     if (!refusal && wanted.is_prepaid()) {
         refusal = refusal_to_hold(sale, orders, context.accounts, context.cards, context.unix_us);
