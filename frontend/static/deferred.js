@@ -6,6 +6,7 @@ import { followChosenLanguage } from './connection/mail_language.js';
 import { NameReader } from './connection/name_reader.js';
 import { PaddleReader } from './connection/paddle_reader.js';
 import { followWrites } from './connection/own_writes.js';
+import { followSecretBids } from './connection/secret_bids.js';
 import { followIdentity, updateIdentity } from './connection/session.js';
 import { PushMessages } from './connection/push.js';
 import { readHouse } from './connection/reads.js';
@@ -52,6 +53,7 @@ export class DeferredFeatures {
     new NotificationSwitch(() => push.update());
     new PriceAnnouncements(model, openId);
     model.backlog = new Backlog(store, standings);
+    followSecretBids(model);
     if (!house.isKnown) updateHouse(house);
     onReconnect(() => {
       model.backlog.readAgain();

@@ -21,6 +21,22 @@ export async function updateIdentity(identity) {
   return true;
 }
 
+let askedForName = 0;
+let answeredForName = 0;
+
+// Reads the user's maximums and sealed bids. Resolves with false after an error.
+export async function updateSecretBids(identity) {
+  if (!identity.hasFreeName) return updateIdentity(identity);
+  askedForName += 1;
+  const [question, name] = [askedForName, identity.name];
+  const me = await orNull(read(`api/me?bidder=${encodeURIComponent(name)}`));
+  if (me === null) return false;
+  if (question < answeredForName) return true;
+  answeredForName = question;
+  identity.setSecretBids(name, me.secret_bids);
+  return true;
+}
+
 let timer = null;
 
 // For changes that come in groups.

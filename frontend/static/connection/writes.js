@@ -23,9 +23,9 @@ export function placeBid(auctionId, bid, onRetry) {
   return sendAction(auctionId, 'bid', bid, onRetry);
 }
 
-// Buys the auction at its fixed price.
-export function buyNow(auctionId, bidder, onRetry) {
-  return sendAction(auctionId, 'buy_now', { bidder }, onRetry);
+// Buys the auction at its fixed price, unless that is above `amount`.
+export function buyNow(auctionId, bidder, amount, onRetry) {
+  return sendAction(auctionId, 'buy_now', { bidder, amount }, onRetry);
 }
 
 // Sends a bidder's action and stores the receipt for it.

@@ -12,6 +12,7 @@ export class ConfirmedAction {
   #title;
   #busyWords;
   #perform;
+  #terms;
   #name = element('strong', { className: 'data' });
   #outcome = element('p', { ariaLive: 'polite' });
   #question = element('div', { className: 'question' });
@@ -19,7 +20,7 @@ export class ConfirmedAction {
   #status = statusLine();
 
   // action: the text of the button. title and warning: of the dialog. fields: more nodes for the
-  // dialog. perform(onRetry) runs the action and may throw a RequestError.
+  // dialog. perform(onRetry, terms) runs the action and may throw a RequestError.
   constructor({ action, title, warning, busyWords, danger = false, fields = [], perform }) {
     this.#action = action;
     this.#danger = danger;
@@ -33,8 +34,10 @@ export class ConfirmedAction {
     this.root = element('div', { className: 'confirmed-action' }, this.#button, this.#status);
   }
 
-  // outcome: the result of the action, in a sentence.
-  draw({ possible, name, outcome, action = this.#action }) {
+  // outcome: the result of the action, in a sentence. terms: what the user agrees to; perform() gets
+  // those from the moment at which the dialog opened.
+  draw({ possible, name, outcome, terms, action = this.#action }) {
+    this.#terms = terms;
     this.#button.hidden = !possible;
     this.#action = action;
     setText(this.#button, action);
@@ -44,16 +47,18 @@ export class ConfirmedAction {
 
   async #press() {
     if (this.#button.getAttribute('aria-busy') === 'true') return;
+    const terms = this.#terms;
     const sure = await confirm({
       title: this.#title, body: this.#question, action: this.#action, danger: this.#danger,
     });
-    if (sure) await this.#do();
+    if (sure) await this.#do(terms);
   }
 
-  async #do() {
+  async #do(terms) {
     this.#button.setAttribute('aria-busy', 'true');
     try {
-      await followRequest(this.#status, this.#perform, this.#busyWords);
+      await followRequest(this.#status, (onRetry) => this.#perform(onRetry, terms),
+        this.#busyWords);
     } finally {
       this.#button.setAttribute('aria-busy', 'false');
     }

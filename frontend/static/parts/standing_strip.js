@@ -20,14 +20,14 @@ export class StandingStrip {
     this.root = element('p', { className: 'standing data' });
   }
 
-  // most: the user's highest offer, or null if it is unknown. hasConsent: the house may charge her
-  // saved card, so only her bill can say how she pays.
-  draw(auction, most = null, fees = {}, hasConsent = false) {
+  // offer: see ownOffer(). hasConsent: the house may charge her saved card, so only her bill can say
+  // how she pays.
+  draw(auction, offer = null, fees = {}, hasConsent = false) {
     const standing = this.#standings.of(auction);
     this.root.hidden = standing === null || isAfterHammer(auction);
     if (standing === null) return;
     setData(this.root, 'standing', standing);
-    setText(this.root, sentenceFor(standing, auction, most, fees, hasConsent));
+    setText(this.root, sentenceFor(standing, auction, offer, fees, hasConsent));
   }
 }
 
@@ -36,7 +36,14 @@ export function withReserve(sentence, { rules }) {
   return rules?.reserve_met === false ? `${sentence} ${texts.lot.belowReserve}` : sentence;
 }
 
-function sentenceFor(standing, auction, most, fees, hasConsent) {
+function leadingSentence(price, offer, money) {
+  if (offer?.amount === null) return texts.lot.leadingSecretWords({ price: money(price) });
+  return offer?.amount > price
+    ? texts.lot.leadingMostWords({ price: money(price), most: money(offer.amount) })
+    : texts.lot.leadingWords({ price: money(price) });
+}
+
+function sentenceFor(standing, auction, offer, fees, hasConsent) {
   const { rules, current_bid: price, highest_bidder: leader, currency } = auction;
   if (!isOpen(auction) && !isSold(auction)) {
     const isBelow = rules?.reserve_met === false && !auction.cancelled && !auction.isVoided;
@@ -45,10 +52,9 @@ function sentenceFor(standing, auction, most, fees, hasConsent) {
   const money = (amount) => formatMoneyBriefly(amount, currency);
   const other = shortened(displayName(winnerOf(auction) || leader, auction.sale_id), NAME_SHOWN);
   const paid = money(rules?.price ?? price);
+  const most = offer?.amount ?? null;
   switch (standing) {
-    case 'leading': return withReserve(rules?.proxy && most !== null && most > price
-      ? texts.lot.leadingMostWords({ price: money(price), most: money(most) })
-      : texts.lot.leadingWords({ price: money(price) }), auction);
+    case 'leading': return withReserve(leadingSentence(price, offer, money), auction);
     // Nobody leads after a retraction of all bids.
     case 'outbid': return other === ''
       ? texts.lot.noBids : texts.lot.outbidWords({ price: money(price), leader: other });

@@ -18,9 +18,8 @@ export function deviceState({ identity, standings, store, watchList }) {
   const ids = new Set([...watchList.ids, ...offers.map(({ auction_id: id }) => id)]);
   const lots = [...ids].reverse().map((id) => {
     const own = offers.filter((offer) => offer.auction_id === id);
-    // Leave out an offer if a later one is at least as high, since it can no longer matter.
-    const counting = own.filter((offer) => (
-      !own.some(({ amount, time }) => time > offer.time && amount >= offer.amount)));
+    // An offer that the price has passed no longer matters.
+    const counting = own.filter(({ amount }) => amount >= (store.auction(id)?.current_bid ?? 0));
     const hasBid = own.length > 0 || standings.has(id);
     const text = [hasBid ? `${id}b` : id, ...counting.map(({ amount, time }) => (
       `${amount}-${Math.floor(time * 1_000).toString(36)}`))].join('_');

@@ -27,6 +27,7 @@ export class Identity {
   #isKnown = loadJson(ME) !== null;
   #me = readMe(loadJson(ME));
   #created = readCreated();
+  #secretBids = { name: '', lots: [] }; // as the server has listed them for that name
   #listeners = new Set();
   #lastName = this.name;
 
@@ -63,6 +64,34 @@ export class Identity {
   get name() {
     if (BIDDING.includes(this.account?.role)) return `#${this.account.number}`;
     return this.isOpenMode ? this.#chosenName : '';
+  }
+
+  get hasFreeName() { return this.name !== '' && !this.name.startsWith('#'); }
+
+  // The open lots on which the user has a maximum or a sealed bid: their ids, each with the times of
+  // those bids in microseconds.
+  get secretBids() {
+    const { name, lots } = this.#secretBids;
+    return new Map(name === this.name ? lots.map((lot) => [lot.auction_id, lot.times_us]) : []);
+  }
+
+  // lots: the member `secret_bids` of GET /api/me.
+  setSecretBids(name, lots = []) {
+    if (this.#keepSecretBids(name, lots)) this.#notify();
+  }
+
+  // Returns true if they have changed.
+  #keepSecretBids(name, lots) {
+    const before = this.#secretBids;
+    this.#secretBids = { name, lots };
+    return lots.length + before.lots.length > 0
+      && JSON.stringify(before) !== JSON.stringify(this.#secretBids);
+  }
+
+  // After a bid whose effect could not be read.
+  doubtSecretBid(auctionId) {
+    const lots = [...this.secretBids.set(auctionId, [])];
+    this.setSecretBids(this.name, lots.map(([id, times]) => ({ auction_id: id, times_us: times })));
   }
 
   // The name that the user entered last, for the next form that asks for it.
@@ -193,7 +222,9 @@ export class Identity {
   // me: the answer to GET /api/me.
   update(me) {
     const read = readMe(me);
-    if (this.#isKnown && JSON.stringify(read) === JSON.stringify(this.#me)) return;
+    const hasOtherBids = BIDDING.includes(read.account?.role)
+      && this.#keepSecretBids(`#${read.account.number}`, me.secret_bids ?? []);
+    if (this.#isKnown && !hasOtherBids && JSON.stringify(read) === JSON.stringify(this.#me)) return;
     this.#isKnown = true;
     saveText(ME, JSON.stringify(read));
     this.#me = read;

@@ -33,15 +33,6 @@ export function receipts() {
     .filter(({ hash, auction_id: id }) => hash !== undefined && typeof id === 'string');
 }
 
-// The highest amount or maximum that the bidder has offered for a lot, as far as this browser
-// knows, after the time `since`; null without one. A lower offer than before has no effect.
-export function highestOffer(auctionId, bidder, since = 0) {
-  const amounts = offersOf(bidder)
-    .filter((offer) => offer.auction_id === auctionId && offer.time > since)
-    .map(({ amount }) => amount);
-  return amounts.length === 0 ? null : Math.max(...amounts);
-}
-
 // Returns [{ auction_id, bidder, amount, time }].
 export function offersOf(bidder) {
   const own = receipts().filter(({ act }) => act === 'bid')

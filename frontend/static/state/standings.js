@@ -32,16 +32,21 @@ export class Standings {
     this.#identity = identity;
     this.#load();
     store.listen({
-      snapshot: () => this.#readAll(),
+      snapshot: () => {
+        this.#readAll();
+        this.#joinSecretBids();
+      },
       auction: (before, after) => this.#update(after),
       event: (event) => this.#readEvent(event),
     });
     addEventListener('pagehide', () => this.#saveNow());
     identity.listen((renamed) => {
-      if (!renamed) return;
-      this.#forget();
-      this.#readAll();
-      this.#saveLater();
+      if (renamed) {
+        this.#forget();
+        this.#readAll();
+        this.#saveLater();
+      }
+      this.#joinSecretBids();
     });
   }
 
@@ -120,6 +125,10 @@ export class Standings {
   #readAll() {
     for (const { event } of this.#store.events) this.#readEvent(event);
     for (const auction of this.#store.auctions.values()) this.#update(auction);
+  }
+
+  #joinSecretBids() {
+    for (const id of this.#identity.secretBids.keys()) this.join(id);
   }
 
   #update(auction) {

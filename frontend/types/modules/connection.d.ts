@@ -5,6 +5,7 @@ type OnRetry = () => void;
 
 declare module '*/backlog.js' {
   class Backlog {
+    readMine(): Promise<void>;
     need(saleId: string | null): void;
     has(saleId: string | null): boolean;
     lacks(saleId: string | null): boolean;
@@ -81,6 +82,7 @@ declare module '*/session.js' {
   function rename(identity: Model['identity'], name: string, onRetry: OnRetry): Promise<void>;
   function updateIdentitySoon(identity: Model['identity']): void;
   function updateIdentity(identity: Model['identity']): Promise<boolean>;
+  function updateSecretBids(identity: Model['identity']): Promise<boolean>;
 }
 
 declare module '*/stream.js' {

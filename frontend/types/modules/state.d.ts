@@ -42,6 +42,8 @@ declare module '*/identity.js' {
     limitIn(saleId: string | null): number | null;
     readonly name: string;
     readonly chosenName: string;
+    readonly hasFreeName: boolean;
+    readonly secretBids: Map<string, number[]>;
     choose(name: string): string | null;
     leftFor(where: { sale_id: string | null; currency: string | null }): number | null;
     hasLimitByTicket(saleId: string): boolean;
@@ -75,7 +77,6 @@ declare module '*/list_order.js' {
 
 declare module '*/receipts.js' {
   type Offer = { auction_id: string; bidder: string; amount: number; time: number };
-  function highestOffer(auctionId: string, bidder: string, since?: number): number | null;
   function offersOf(bidder: string): Offer[];
   function addOffers(offers: Offer[]): void;
   /** A bid or purchase of this browser. `time` is in seconds, and `hash` is that of its line. */

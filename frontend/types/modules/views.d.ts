@@ -72,7 +72,7 @@ declare module '*/ask_name.js' {
 
 declare module '*/send_bid.js' {
   function sendBid(auctionId: string, bid: Api.NewBid, identity: Model['identity'],
-    current: () => Lot, onRetry: OnRetry,
+    current: () => Lot, onRetry: OnRetry, check?: () => Promise<void>,
   ): Promise<{
     accepted: boolean; isTooLow?: boolean; isTemporary: boolean;
     resultFor(lot: Lot): { words: string; outcome: string };

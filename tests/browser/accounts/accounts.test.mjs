@@ -159,6 +159,43 @@ scenario('a link works once, and only the button uses it', async (dashboard) => 
   });
 });
 
+scenario('another browser shows her secret bids, and confirms no amount that it does not know',
+  async (dashboard) => {
+    const lot = (name, rules) => operator.createAuction({ name, starting_bid: 5, ...rules });
+    const clock = await lot('Clock', { proxy: true, increments: 1 });
+    const box = await lot('Box', { format: 'vickrey' });
+    const name = await joinAs(dashboard, 'bidder', 'Ann');
+    await dashboard.go(`#/auctions/${clock.id}`);
+    await dashboard.typeBid('20', 'Your maximum');
+    await expectText(dashboard.standing, 'You lead at $5, your maximum is $20.');
+    await dashboard.go(`#/auctions/${box.id}`);
+    await dashboard.typeBid('18');
+    await expectText(dashboard.standing, 'Your bid of $18 is in, hidden until the end.');
+    const { link } = await operator.request('POST', '/api/links', { account: Number(name.slice(1)) });
+    await withAnother(dashboard, async (other) => {
+      await other.go(new URL(link).hash);
+      await button(other.joinForm, 'Join').click();
+      await expectText(account(other), /^Ann/);
+      await other.go('#/mine');
+      await expectText(other.page.getByRole('main'),
+        /Clock[\s\S]*Your maximum stands[\s\S]*Your sealed bids[\s\S]*Box/);
+      await other.go(`#/auctions/${box.id}`);
+      await expectText(other.standing, 'Your bid is in, hidden until the end.');
+      await other.typeBid('12');
+      await expectText(other.bidStatus, /^Your higher bid stands/);
+      await expectText(other.standing, 'Your bid is in, hidden until the end.');
+      await other.go(`#/auctions/${clock.id}`);
+      await other.typeBid('15', 'Your maximum');
+      await expectText(other.bidStatus, /^Your higher maximum stands/);
+      await expectText(other.standing, /^You lead at \$5\. Your maximum stands/);
+      await other.inspect('a maximum from another browser');
+      await other.typeBid('24', 'Your maximum');
+      await expectText(other.bidStatus, /\$24/);
+    });
+    await dashboard.go(`#/auctions/${clock.id}`);
+    await expectText(dashboard.standing, /^You lead at \$5\. Your maximum stands/);
+  });
+
 scenario('a second device joins by a code, with the name, the watch list and the maximums',
   async (dashboard) => {
     const { page } = dashboard;
@@ -577,4 +614,22 @@ scenario('every page for accounts fits a phone', async (dashboard) => {
       await dashboard.expectToFit(view);
     }
   }
+});
+
+// This one is last, because a sale changes the pages of the house.
+scenario('no bid is sent under fees that were raised unseen', async (dashboard) => {
+  const { sale } = await operator.request('POST', '/api/sales',
+    { name: 'Fees', currency: 'USD', fees: { premium: [{ percent: 10 }] } });
+  const lot = await operator.createAuction({ sale_id: sale.id, name: 'Rug', starting_bid: 10 });
+  await operator.request('POST', `/api/sales/${sale.id}/open`, {});
+  await joinAs(dashboard, 'bidder', 'Fay');
+  await dashboard.go(`#/auctions/${lot.id}`);
+  await expectText(dashboard.sale, /with premium/);
+  await dashboard.sale.getByRole('button', { name: /^(Other amount|Set a maximum)/ }).click();
+  await dashboard.sale.locator('.bid-form [name="amount"]').fill('5000');
+  await dashboard.sale.locator('.bid-form .button:not([type])').click();
+  await operator.request('PATCH', `/api/sales/${sale.id}`, { fees: { premium: [{ percent: 50 }] } });
+  await dashboard.dialog.getByRole('button', { name: /anyway$/ }).click();
+  await expectText(dashboard.bidStatus, /^The fees have changed/);
+  assert.deepEqual((await operator.request('GET', `/api/auctions/${lot.id}`)).auction.bids, []);
 });

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 
 import { expectCount, expectText, expectValue } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
-import { GavelProcess } from '../servers/gavel_process.mjs';
+import { GavelProcess, send } from '../servers/gavel_process.mjs';
 
 const { scenario, withAnother } = scenarios();
 
@@ -197,6 +197,38 @@ scenario('“buy now until the first bid” is not possible after a bid', async 
     await expectText(other.rules, /^(?![\s\S]*\$300)/);
     await dashboard.close();
     await expectText(other.rules, /Sold to ann for \$6\.00\./);
+  });
+});
+
+scenario('“buy now” sends the price that the guest has seen', async (dashboard, gavel) => {
+  await dashboard.sell({ name: 'Raised', startingBid: '5',
+    options: (form) => form.getByLabel('Buy it now for').fill('100') });
+  await withAnother(dashboard, async (other) => {
+    await other.bidAs('ann');
+    await other.sale.getByRole('button', { name: 'Buy now for $100' }).click();
+    const { id } = (await gavel.auctions()).find(({ name }) => name === 'Raised');
+    await send('PATCH', `${gavel.gatewayUrl}/api/auctions/${id}`, { buy_now_price: 900 });
+    await expectText(other.dialog, /You pay \$900/);
+    const sent = other.page.waitForRequest('**/buy_now');
+    await other.dialog.getByRole('button', { name: 'Buy now for $100' }).click();
+    assert.equal((await sent).postDataJSON().amount, 100);
+  });
+});
+
+scenario('a second browser with the same name confirms no lower maximum', async (dashboard) => {
+  await dashboard.sell({ name: 'Twice', startingBid: '50', options: async (form) => {
+    await form.getByLabel('Maximum bids').check();
+    await stepsOf('5')(form);
+  } });
+  await dashboard.bidAs('ann');
+  await dashboard.typeBid('200', 'Your maximum');
+  await expectText(dashboard.standing, 'You lead at $50, your maximum is $200.');
+  await withAnother(dashboard, async (other) => {
+    await other.bidAs('ann');
+    await expectText(other.standing, /^You lead at \$50\. Your maximum stands/);
+    await other.typeBid('150', 'Your maximum');
+    await expectText(other.bidStatus, /^Your higher maximum stands/);
+    await expectText(other.standing, /^You lead at \$50\. Your maximum stands/);
   });
 });
 

@@ -374,7 +374,7 @@ scenario('the second sale begins with no total, lot 1 and whole limits', async (
   await dashboard.chooseMore('Copy');
   await dialog.getByLabel('Name of the sale').fill('Summer');
   await dialog.getByLabel('Lots').selectOption('unsold');
-  await expectText(dialog, /reserves of these lots are public/);
+  await expectText(dialog, /^(?![\s\S]*reserves)/);
   await dialog.getByLabel('First lot ends').fill(await dashboard.localTimeIn(MONTH_SECONDS));
   await finish(dashboard, 'Make the copy');
   await expectText(shown(page.locator('.sale-name')), 'Summer');

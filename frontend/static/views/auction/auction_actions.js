@@ -18,6 +18,7 @@ import { isPaused, isScheduled, isSealed, isSeller } from '../../state/rules.js'
 import { texts } from '../../texts/texts.js';
 import { identifyBidder } from './ask_name.js';
 import { withTerms } from './ask_terms.js';
+import { requireFees } from './seen_fees.js';
 
 export class AuctionActions {
   #identity;
@@ -30,16 +31,18 @@ export class AuctionActions {
   #close;
   #cancel;
 
-  constructor(id, { identity, store, sales }) {
+  constructor(id, model) {
+    const { identity, store, sales } = model;
     this.#sales = sales;
     this.#identity = identity;
     this.#buy = new ConfirmedAction({
       action: texts.actions.buy, title: texts.actions.buyTitle, busyWords: texts.actions.buying,
       warning: texts.actions.buyWarning,
-      perform: async (onRetry) => {
+      perform: async (onRetry, { price, fees }) => {
         const bidder = await identifyBidder(identity);
         if (bidder === null) return;
-        await withTerms(store.auction(id), identity, () => buyNow(id, bidder, onRetry));
+        await requireFees(fees, store.auction(id), model);
+        await withTerms(store.auction(id), identity, () => buyNow(id, bidder, price, onRetry));
       },
     });
     this.#retract = new ConfirmedAction({
@@ -74,11 +77,12 @@ export class AuctionActions {
     const name = shortened(auction.name, TEXT_SHOWN);
     const open = isOpen(auction) && !isScheduled(auction);
     const price = formatMoneyBriefly(rules?.buy_now_price, currency);
-    const cost = costWords(rules?.buy_now_price, feesOf(auction, this.#sales), currency);
+    const fees = feesOf(auction, this.#sales);
+    const cost = costWords(rules?.buy_now_price, fees, currency);
     this.#buy.draw({
       possible: open && rules?.can_buy_now === true && identity.mayBid
         && !isPaused(auction) && !isSeller(auction, identity),
-      name, action: texts.actions.buyFor({ price }),
+      name, action: texts.actions.buyFor({ price }), terms: { price: rules?.buy_now_price, fees },
       outcome: texts.actions.youPay({ price: cost ?? price }),
     });
     const { control } = this.#retracted;

@@ -16,7 +16,7 @@ import { StandingStrip } from '../../parts/standing_strip.js';
 import { WatchButton } from '../../parts/watch_button.js';
 import { isOpen } from '../../state/auction.js';
 import { feesOf } from '../../state/fees.js';
-import { highestOffer } from '../../state/receipts.js';
+import { ownOffer } from '../../state/own_offers.js';
 import { isSealed } from '../../state/rules.js';
 import { NO_SALE } from '../../state/sales.js';
 import { texts } from '../../texts/texts.js';
@@ -136,7 +136,6 @@ class Parts {
   #receipts;
   #sale;
   #details;
-  #offer = { key: null, amount: null }; // the user's highest offer, read again when the key changes
 
   constructor(id, model, requestDraw, heading) {
     this.#id = id;
@@ -203,7 +202,7 @@ class Parts {
     this.#watch.draw(auction);
     this.#gallery.draw(auction);
     const fees = feesOf(auction, this.#model.sales);
-    this.#standing.draw(auction, this.#highestOffer(auction), fees,
+    this.#standing.draw(auction, ownOffer(auction, this.#model.identity), fees,
       this.#model.identity.consentIn(auction.sale_id) !== undefined);
     const standing = this.#model.standings.of(auction);
     setData(this.#barStanding, 'standing', standing ?? '');
@@ -221,18 +220,6 @@ class Parts {
     this.#receipts.hidden = !this.#model.identity.mayBid;
     setText(this.#description, auction.description);
     this.#bidsPanel.draw(auction, changes.all || changes.people || changes.ids.has(this.#id));
-  }
-
-  // Offers before a retraction do not count any more.
-  #highestOffer({ bid_count: count, highest_bidder: leader }) {
-    const { name } = this.#model.identity;
-    const key = [name, count, leader, this.#bidForm.accepted, this.#bids.bids.length].join();
-    if (key !== this.#offer.key) {
-      const retracted = this.#bids.bids
-        .findLast(({ retracted_by: bidder }) => this.#model.identity.is(bidder));
-      this.#offer = { key, amount: highestOffer(this.#id, name, retracted?.timestamp) };
-    }
-    return this.#offer.amount;
   }
 
   tick() {

@@ -19,17 +19,18 @@ import { guarded, PressGuard } from '../../parts/press_guard.js';
 import { hashOf } from '../../parts/router.js';
 import { saleStateOf } from '../../parts/sale_words.js';
 import { displayName } from '../../state/account_names.js';
-import { isOpen, voidedAt } from '../../state/auction.js';
+import { isOpen } from '../../state/auction.js';
 import { amountDue, feesOf } from '../../state/fees.js';
 import { isAfterHammer, isLive } from '../../state/live.js';
 import { nextBid } from '../../state/next_bids.js';
-import { highestOffer } from '../../state/receipts.js';
+import { ownOffer } from '../../state/own_offers.js';
 import {
   fallenPrice, incrementAt, isPaused, isScheduled, isSealed, isSeller,
 } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 import { askAmount, confirmBid, confirmIfFarAbove, confirmPurchase } from './ask_amount.js';
 import { identifyBidder } from './ask_name.js';
+import { requireFees } from './seen_fees.js';
 import { leastBidInWords, refused, sendBid } from './send_bid.js';
 
 export class BidForm {
@@ -128,11 +129,9 @@ export class BidForm {
     return node;
   }
 
-  // The user's standing maximum or sealed bid, or null.
+  // The user's maximum or sealed bid; null if she has none, or this browser does not know it.
   get #ownOffer() {
-    const { identity } = this.#model;
-    return this.#auction.rules?.proxy || isSealed(this.#auction)
-      ? highestOffer(this.#auctionId, identity.name, voidedAt(this.#auction, identity)) : null;
+    return ownOffer(this.#auction, this.#model.identity)?.amount ?? null;
   }
 
   #openForm(isOpened) {
@@ -141,9 +140,6 @@ export class BidForm {
     this.#setResult(null);
     (isOpened ? this.#amount : this.#other).focus();
   }
-
-  // The number of accepted bids since the page was opened.
-  accepted = 0;
 
   draw(auction) {
     this.#auction = auction;
@@ -307,6 +303,7 @@ export class BidForm {
   #hintForForm() {
     if (this.#auction.live?.stage === 'UPCOMING') return texts.live.maximumHint;
     if (this.#auction.rules?.proxy) return texts.bid.mostHint;
+    if (isSealed(this.#auction) && this.#model.identity.hasFreeName) return texts.bid.sealedHint;
     return this.#leads ? texts.bid.againstYourself : '';
   }
 
@@ -379,13 +376,14 @@ export class BidForm {
     const now = performance.now();
     if (this.#isSending || now - this.#pressedAt < DOUBLE_PRESS_MS) return;
     this.#pressedAt = now;
+    const fees = feesOf(this.#auction, this.#model.sales);
     const bidder = await this.#isMeant(amount) ? await this.#bidder() : null;
     if (bidder === null) {
       this.#pressedAt = -Infinity;
       return;
     }
     const takesMost = Boolean(this.#auction.rules?.proxy);
-    await this.#send({ bidder, [takesMost ? 'max_amount' : 'amount']: amount });
+    await this.#send({ bidder, [takesMost ? 'max_amount' : 'amount']: amount }, fees);
   }
 
   // Asks before a purchase, a bid against the user's own, and an amount that looks like an error.
@@ -417,7 +415,7 @@ export class BidForm {
     }
   }
 
-  async #send(bid) {
+  async #send(bid, fees) {
     const wait = (words) => this.#setResult(() => ({ words, outcome: 'waiting' }));
     const hadFocus = [this.main, this.root].some((node) => node.contains(document.activeElement));
     this.#isSending = true;
@@ -427,7 +425,7 @@ export class BidForm {
     try {
       const { accepted, isTemporary, resultFor } = await sendBid(
         this.#auctionId, bid, this.#model.identity, () => this.#latest,
-        () => wait(texts.errors.retrying));
+        () => wait(texts.errors.retrying), () => requireFees(fees, this.#latest, this.#model));
       if (accepted) this.#finish(bid, sentAt);
       if (isTemporary) this.#setLost(resultFor);
       else this.#setResult(resultFor);
@@ -439,7 +437,6 @@ export class BidForm {
   }
 
   #finish({ bidder }, sentAt) {
-    this.accepted += 1;
     this.#isFormOpen = false;
     this.#amount.value = '';
     this.#guest.value = '';

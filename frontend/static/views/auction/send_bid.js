@@ -2,13 +2,13 @@
 // bid.
 
 import { assertRequestError } from '../../connection/requests.js';
-import { updateIdentitySoon } from '../../connection/session.js';
+import { updateIdentitySoon, updateSecretBids } from '../../connection/session.js';
 import { placeBid } from '../../connection/writes.js';
 import { formatMoneyBriefly, formatPrice } from '../../format/locale.js';
 import { withReserve } from '../../parts/standing_strip.js';
 import { displayName } from '../../state/account_names.js';
 import { isOpen, voidedAt, winnerOf } from '../../state/auction.js';
-import { highestOffer } from '../../state/receipts.js';
+import { ownOffer } from '../../state/own_offers.js';
 import { isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 import { withTerms } from './ask_terms.js';
@@ -22,11 +22,19 @@ const NOT_OF_PRICE = [
 // bid: { bidder, amount } or { bidder, max_amount }. current() returns the lot's latest state.
 // Returns { accepted, isTemporary, resultFor(auction) }; resultFor() returns { words, outcome }.
 // isTemporary: the server could not be reached. A refusal can also have isTooLow.
-export async function sendBid(auctionId, bid, identity, current, onRetry) {
+// check() runs first, and may throw a RequestError.
+export async function sendBid(auctionId, bid, identity, current, onRetry, check = async () => {}) {
   const lastVoid = voidedAt(current(), identity);
-  const standing = highestOffer(auctionId, bid.bidder, lastVoid);
+  let hasReadIdentity = false;
   try {
+    await check();
     await withTerms(current(), identity, () => placeBid(auctionId, bid, onRetry));
+    const isListed = isSealed(current()) ? !identity.hasFreeName : bid.max_amount !== undefined;
+    if (isListed && identity.is(bid.bidder)) {
+      hasReadIdentity = await updateSecretBids(identity);
+      if (!hasReadIdentity) identity.doubtSecretBid(auctionId);
+    }
+    const standing = ownOffer(current(), identity);
     const describe = identity.is(bid.bidder) ? ownResult : guestResult;
     return {
       accepted: true, isTemporary: false,
@@ -50,7 +58,7 @@ export async function sendBid(auctionId, bid, identity, current, onRetry) {
         ? leadsAlready(auction) : refusal(auction)),
     };
   } finally {
-    if (identity.account !== null) updateIdentitySoon(identity);
+    if (identity.account !== null && !hasReadIdentity) updateIdentitySoon(identity);
   }
 }
 
@@ -64,19 +72,28 @@ function ownResult(auction, { bidder, amount, max_amount: most }, standing) {
       ? texts.bid.yours({ price: money(rules?.price ?? price) }) : '';
     return { words, outcome: 'spoken' };
   }
-  const isLower = standing !== null && standing > offer;
+  const higher = standing === null ? null : higherOfferWords(auction, offer, standing.amount);
   if (isSealed(auction)) {
-    return isLower ? { words: texts.bid.higherStands({ amount: money(standing) }), outcome: 'done' }
+    return higher !== null ? { words: higher, outcome: 'done' }
       : { words: texts.bid.sealedIn({ amount: money(offer) }), outcome: 'spoken' };
   }
   if (!isSame(bidder, auction.highest_bidder)) {
     return { words: texts.bid.beaten({ amount: money(offer) }), outcome: 'beaten' };
   }
-  return most !== undefined && isLower
-    ? { words: withReserve(texts.bid.stands({ amount: money(standing) }), auction),
-      outcome: 'done' }
+  return most !== undefined && higher !== null
+    ? { words: withReserve(higher, auction), outcome: 'done' }
     : { words: withReserve(texts.bid.youLead({ price: money(price) }), auction),
       outcome: 'spoken' };
+}
+
+// Null if the offer is the one in force. inForce: null if this browser does not know that amount.
+function higherOfferWords(auction, offer, inForce) {
+  const amount = formatMoneyBriefly(inForce ?? offer, auction.currency);
+  if (inForce === null) {
+    return (isSealed(auction) ? texts.bid.higherOfBids : texts.bid.higherOfMaximums)({ amount });
+  }
+  if (inForce <= offer) return null;
+  return (isSealed(auction) ? texts.bid.higherStands : texts.bid.stands)({ amount });
 }
 
 function guestResult(auction, { bidder, amount, max_amount: most }) {
@@ -116,7 +133,7 @@ export function refused(words) {
 function overLimit(error, { bidder }, identity, auction) {
   if (!identity.is(bidder)) return refused(
     texts.bid.overLimit({ name: displayName(bidder, auction.sale_id) }));
-  const left = error.answer?.left ?? identity.leftFor(auction);
+  const left = error.answer?.left ?? 0;
   return refused(left > 0 ? texts.bid.overOwnLimit({ left: formatPrice(left, auction.currency) })
     : texts.errors.overLimit);
 }

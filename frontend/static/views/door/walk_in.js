@@ -17,7 +17,7 @@ import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/staff_texts.js';
 import { EmailFields } from '../guest_fields/email_fields.js';
 import { peopleOf } from '../guest_fields/parties.js';
-import { isTicket } from '../items/item_progress.js';
+import { costOf, isTicket } from '../items/item_progress.js';
 import { QuantityField } from '../items/quantity_field.js';
 import { askForKnownAccount } from './known_account.js';
 import { askAnyway } from './questions.js';
@@ -134,7 +134,8 @@ class WalkIn {
       /** @type {{answer: Api.Purchase}} */
       const { answer } = await explained(write('POST', `${salePath(this.#sale.id)}/purchases`, {
         bidder: `#${account}`, over_capacity: this.#exceeds, ...owesTicket && { notify: false },
-        lines: lines.map(({ item, quantity }) => ({ item_id: item.id, quantity })),
+        lines: lines.map(({ item, quantity }) => (
+          { item_id: item.id, quantity, amount: costOf(item, quantity) })),
       }, onRetry));
       return { account, orders: answer.orders.map(({ id }) => id), owesTicket };
     } catch (error) {

@@ -11,6 +11,7 @@ import { amountDue, feesOf } from '../../state/fees.js';
 import { isPaused } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 import { identifyBidder } from '../auction/ask_name.js';
+import { requireFees } from '../auction/seen_fees.js';
 import { sendBid } from '../auction/send_bid.js';
 
 export class AskButton {
@@ -96,13 +97,15 @@ export class AskButton {
 
   /** @param {LiveLot} lot as the user saw it */
   async #send(lot) {
-    const { identity, store, standings } = this.#model;
+    const { identity, store, standings, sales } = this.#model;
+    const fees = feesOf(lot, sales);
     const bidder = await identifyBidder(identity);
     if (bidder === null) return;
     const current = () => store.auction(lot.id) ?? lot;
     const { accepted, isTooLow, resultFor } = await sendBid(
       lot.id, { bidder, amount: lot.live.ask }, identity, current,
-      () => showStatus(this.#status, texts.errors.retrying, 'waiting'));
+      () => showStatus(this.#status, texts.errors.retrying, 'waiting'),
+      () => requireFees(fees, lot, this.#model));
     if (accepted) standings.join(lot.id);
     const isBeaten = isTooLow && !identity.is(current().highest_bidder);
     const refusal = isBeaten ? texts.live.tooSlow({ amount: askWords(lot) })

@@ -7,9 +7,8 @@ import { button } from '../../parts/button.js';
 import { CardLink } from '../../parts/card_words.js';
 import { element, setText } from '../../parts/element.js';
 import { TicketLink } from '../../parts/ticket_link.js';
-import { voidedAt } from '../../state/auction.js';
 import { inOrder } from '../../state/list_order.js';
-import { highestOffer } from '../../state/receipts.js';
+import { ownOffer } from '../../state/own_offers.js';
 import { texts } from '../../texts/texts.js';
 import { CardList } from '../auction/card_list.js';
 import { BidReceipts } from '../receipts/bids_page.js';
@@ -181,10 +180,11 @@ class Group {
     if (this.#kind !== 'outbid' && this.#kind !== 'leading') return;
     const note = card.querySelector('.own-note')
       ?? card.appendChild(element('span', { className: 'own-note label' }));
-    const { identity } = this.#model;
-    const most = highestOffer(lot.id, identity.name, voidedAt(lot, identity)) ?? 0;
-    const maximum = most > lot.current_bid
-      ? texts.mine.maximum({ amount: formatMoneyBriefly(most, lot.currency) }) : '';
+    const { amount = 0 } = ownOffer(lot, this.#model.identity) ?? {};
+    let maximum = amount === null ? texts.mine.hasMaximum : '';
+    if (amount !== null && amount > lot.current_bid) {
+      maximum = texts.mine.maximum({ amount: formatMoneyBriefly(amount, lot.currency) });
+    }
     // Plain text suffices, since the whole card is already a link.
     setText(note, this.#kind === 'outbid' ? texts.mine.bidAgain : maximum);
   }

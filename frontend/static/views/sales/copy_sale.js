@@ -198,14 +198,13 @@ async function copyGuests(source, copy, onRetry) {
 
 /**
  * The warning about reserves for a copy that is a real sale. The copy has the same reserves as the
- * original, whose proofs reveal them when its lots end.
+ * original, whose proofs reveal those that were met.
  * @param {Sale} source
  * @param {string} which
  */
 function reservesWarning(source, which) {
   if (source.rehearsal) return texts.staff.reservesOfRehearsal;
-  return which === 'unsold' || source.state === 'CLOSED'
-    ? texts.staff.reservesPublic : texts.staff.reservesShared;
+  return which === 'unsold' ? '' : texts.staff.reservesShared;
 }
 
 /**

@@ -140,9 +140,12 @@ export class Purchases {
         answer('decline', texts.settlement.decline, 'button')));
   }
 
-  async #answerOffer({ auction_id: id }, name) {
+  async #answerOffer({ auction_id: id, settlement }, name) {
     const { identity } = this.#model;
-    const fields = identity.account === null ? { bidder: identity.name } : {};
+    const fields = {
+      bidder: identity.account === null ? identity.name : undefined,
+      amount: name === 'accept' ? settlement.offer.price : undefined,
+    };
     await followRequest(this.#status,
       (onRetry) => changeAuction(id, `offer/${name}`, fields, onRetry));
     this.#papers.refresh();

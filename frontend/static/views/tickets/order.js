@@ -1,7 +1,7 @@
 // What a guest has chosen in the order form: how she can pay for it, and the request that places
 // it. The server decides; the form uses these rules to explain a refusal before she meets it.
 
-import { itemsPath } from '../../connection/items.js';
+import { itemsPath, readItems } from '../../connection/items.js';
 import { RequestError } from '../../connection/requests.js';
 import { askForCardPage } from '../../connection/saved_card.js';
 import { updateIdentity } from '../../connection/session.js';
@@ -129,6 +129,7 @@ export class Order {
    * @returns {Promise<{order?: Api.Order, orders?: Api.Order[], url?: string}>}
    */
   async #send({ paysNow, showsName, keepsCardUpTo }, returnHash, onRetry) {
+    await this.#requireSeenTax();
     // With the amount, the server refuses a price that the guest has not seen.
     const lines = this.#lines.map(({ item, quantity, amount }) => (
       { item_id: item.id, quantity: isAppeal(item) ? undefined : quantity, amount }));
@@ -146,6 +147,14 @@ export class Order {
     /** @type {{answer: {order?: Api.Order, orders?: Api.Order[]}}} */
     const { answer } = await write('POST', path, fields, onRetry);
     return answer;
+  }
+
+  // The amount of a line does not cover a tax that is added to it.
+  async #requireSeenTax() {
+    const items = await readItems(this.#sale.id);
+    const { total } = sumOfLines(this.#lines.map(({ item, amount }) => (
+      { ...items.find(({ id }) => id === item.id) ?? item, amount })), this.#sale.currency);
+    if (total > this.total) throw new RequestError(texts.items.priceChanged);
   }
 
   /** @param {RequestError} error */
