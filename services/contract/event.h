@@ -139,6 +139,8 @@ struct Event {
     std::string settlement;
     // settled, corrected: the bidder has just accepted an offer of the lot, or was awarded it
     bool has_new_winner = false;
+    bool is_relisted =
+        false;  // settled: a new lot sells the object again; nothing else has changed
     // After the end: `bidder` and `amount` are the result, and the house has replaced that of the
     // bids.
     bool is_overruled = false;
@@ -147,7 +149,8 @@ struct Event {
     std::string correction;  // its kind, or "discard"
     std::string summary;     // as the history has it; also of `live`
     std::string voided;      // void_bid: the bidder
-    std::string affected;    // see Correction in the book
+    // See Correction in the book. Also of `settled`: the winner before an offer was accepted.
+    std::string affected;
 
     // Only of auctions with rules. `rules` and `rule_state` are members of a JSON object, which
     // answers contain unchanged. They have no secrets.
@@ -184,6 +187,9 @@ struct Event {
 };
 
 void read_facts(Event& event);
+
+// The summary, and so the payload, of the last event of each lot whose sale is discarded.
+inline constexpr std::string_view discarded_sale_summary = "discarded with its sale";
 
 // The events of a page, in order. A list owns the events that were parsed for it. Within the
 // process of the auction service, it instead refers to events that all readers share.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <unordered_map>
 #include <utility>
 
 #include "common/base/bytes.h"
@@ -46,6 +47,19 @@ constexpr const char* tables_of_version_2 = R"(
         auction_id INTEGER,
         first_position INTEGER,
         PRIMARY KEY(auction_id, first_position)
+    ) WITHOUT ROWID;
+)";
+
+// `discarded_lots` has the lots of discarded sales, whose events are not read any more. The events
+// stay in their blocks, so that all others keep their positions. A lot that has left its sale
+// earlier gets no event when the sale is discarded, so `corrected_lots` remembers its sale. A file
+// of release 0.7 lacks both tables.
+constexpr const char* tables_of_discarded_lots = R"(
+    CREATE TABLE discarded_lots(auction_id INTEGER PRIMARY KEY, idx INTEGER NOT NULL);
+    CREATE TABLE IF NOT EXISTS corrected_lots(
+        sale_id INTEGER,
+        auction_id INTEGER,
+        PRIMARY KEY(sale_id, auction_id)
     ) WITHOUT ROWID;
 )";
 
@@ -98,6 +112,33 @@ void append_event_fields(std::string& out, std::string_view auction, std::string
 HistoryStore::HistoryStore(const std::string& path) : file_(path, format()) {
     const auto rows = "SELECT 1 FROM sqlite_master WHERE name = 'events'";
     if (!database().query_text(rows).empty()) upgrade_rows();
+    const auto* const discarded = "SELECT 1 FROM sqlite_master WHERE name = 'discarded_lots'";
+    if (database().query_text(discarded).empty()) find_discarded_lots();
+}
+
+void HistoryStore::find_discarded_lots() {
+    file_.write(ViewFile::Durability::not_synced, [&] {
+        database().execute(tables_of_discarded_lots);
+        for (Statement blocks(database(), "SELECT events FROM blocks"); blocks.step();) {
+            for (const LogEvent& event : read_block(database(), blocks.column_bytes(0))) {
+                if (event.type == Event::Type::corrected &&
+                    event.payload == discarded_sale_summary) {
+                    file_.run("REPLACE INTO discarded_lots VALUES(?, ?)", event.auction_id,
+                              event.index);
+                }
+            }
+        }
+    });
+}
+
+void HistoryStore::note_correction(const Event& event) {
+    if (event.sale_id == 0) return;
+    file_.run("REPLACE INTO corrected_lots VALUES(?, ?)", event.sale_id, event.auction_id);
+    if (event.summary != discarded_sale_summary) return;
+    file_.run(
+        "REPLACE INTO discarded_lots SELECT auction_id, ?2 FROM corrected_lots WHERE sale_id = ?1",
+        event.sale_id, event.index);
+    file_.run("DELETE FROM corrected_lots WHERE sale_id = ?", event.sale_id);
 }
 
 void HistoryStore::append(const FeedPage& page) {
@@ -121,6 +162,7 @@ void HistoryStore::append(const FeedPage& page) {
             if (std::pair(event.index, event.n) <= std::pair(tail.index, tail.n)) continue;
             while (++position == taken) taken = next_posted(position);
             add(tail, to_log_event(event, position));
+            if (event.type == Event::Type::corrected) note_correction(event);
             yield.step();
         }
         store(tail);
@@ -184,6 +226,7 @@ void HistoryStore::forget_from(const std::string& log_id, std::uint64_t index) {
     const std::string of_log = "(log_id = ?1 OR log_id GLOB ?1 || '_*')";
     file_.run("UPDATE logs SET last_idx = ?2 - 1, last_n = ?3 WHERE last_idx >= ?2 AND " + of_log,
               log_id, index, std::numeric_limits<std::uint32_t>::max());
+    file_.run("DELETE FROM discarded_lots WHERE idx >= ?", index);
     const std::string last_block =
         "SELECT events FROM blocks CROSS JOIN logs ON number = log WHERE " + of_log +
         " ORDER BY first_position DESC LIMIT 1";
@@ -330,7 +373,8 @@ class Events {
           backwards_(backwards),
           auction_text_(json_text_of(query.auction_id.value_or(""))),
           posted_(database, posted_sql()),
-          blocks_(database, blocks_sql()) {
+          blocks_(database, blocks_sql()),
+          discarded_(database, "SELECT 1 FROM discarded_lots WHERE auction_id = ?") {
         posted_.bind(1, after);
         blocks_.bind(1, after);
         if (query.auction_id) {
@@ -393,8 +437,18 @@ class Events {
                 if (backwards_) std::reverse(block_.begin(), block_.end());
                 next_ = 0;
             }
-            if (block_[next_].position > after_) return;
+            const LogEvent& event = block_[next_];
+            if (event.position > after_ && !is_discarded(event.auction_id)) return;
         }
+    }
+
+    bool is_discarded(std::uint64_t auction_id) {
+        const auto [known, is_new] = is_discarded_.try_emplace(auction_id);
+        if (is_new) {
+            const Resetting resetting(discarded_);
+            known->second = discarded_.bind(1, auction_id).step();
+        }
+        return known->second;
     }
 
     void append_posted(std::string& out) const {
@@ -447,6 +501,8 @@ class Events {
     std::optional<std::uint64_t> auction_id_;
     Statement posted_;
     Statement blocks_;
+    Statement discarded_;
+    std::unordered_map<std::uint64_t, bool> is_discarded_;  // by auction
     bool has_posted_ = false;
     bool has_log_event_ = false;
     std::string log_id_;

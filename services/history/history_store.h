@@ -74,6 +74,8 @@ class HistoryStore : public FeedStore {
     void add(Tail& tail, LogEvent event);
     void store(Tail& tail);
     void upgrade_rows();
+    void find_discarded_lots();
+    void note_correction(const Event& event);
 
     ViewFile file_;
     std::optional<Tail> tail_;  // nothing after a failed write: the file has it

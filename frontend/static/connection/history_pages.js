@@ -1,5 +1,6 @@
 // Reads the history from its end. The server's pages start at a position (`seq`) and go forward.
-// Positions have no gaps, so the page that ends at a position starts one page length before it.
+// So the page that ends at a position starts one page length before it, and is shorter if it had
+// events of a discarded sale.
 
 import { HISTORY_EXPORT_PAGE, HISTORY_WINDOW, HISTORY_WINDOWS_A_SEARCH } from '../limits.js';
 import { readHistory } from './reads.js';

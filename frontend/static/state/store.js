@@ -188,6 +188,7 @@ export class Store {
     this.#totals.open -= Number(isOpen(auction));
     this.#totals.bids -= countedBids(auction);
     this.#changes.all = true;
+    this.#events = this.#events.filter(({ event }) => event.auction_id !== auction.id);
     this.#notify('discarded', auction);
   }
 

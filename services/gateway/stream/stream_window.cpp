@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -130,6 +131,7 @@ std::string StreamWindow::recent_history(std::size_t max_events,
                                          const std::optional<std::uint64_t>& sale_id,
                                          bool with_facts) const {
     std::vector<const Item*> newest_first;
+    std::set<std::uint64_t> discarded;  // sales, whose lots the history omits
     // Otherwise each viewer of a quiet sale would search the whole window.
     const std::size_t searched =
         sale_id ? std::min(items_.size(), limits::snapshot_events) : items_.size();
@@ -137,7 +139,11 @@ std::string StreamWindow::recent_history(std::size_t max_events,
     for (auto item = items_.rbegin(); item != last && newest_first.size() < max_events; ++item) {
         const bool wanted = (!auction_id || item->auction->id() == *auction_id) &&
                             (!sale_id || item->auction->sale_id() == *sale_id);
-        if (wanted && item->change) newest_first.push_back(&*item);
+        if (!wanted || !item->change) continue;
+        if (item->change == Event::Type::corrected && *item->payload == discarded_sale_summary) {
+            discarded.insert(item->auction->sale_id());
+        }
+        if (!discarded.contains(item->auction->sale_id())) newest_first.push_back(&*item);
     }
     std::string text;
     for (auto item = newest_first.rbegin(); item != newest_first.rend(); ++item) {

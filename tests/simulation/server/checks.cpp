@@ -258,6 +258,20 @@ void Log::check_notices() const {
     }
 }
 
+// The history omits the lots of discarded sales.
+std::size_t events_in_history(const std::vector<Event>& events) {
+    std::set<std::uint64_t> sales;
+    for (const Event& event : events) {
+        if (event.summary == discarded_sale_summary) sales.insert(event.sale_id);
+    }
+    std::set<std::uint64_t> discarded;
+    for (const Event& event : events) {
+        if (sales.contains(event.sale_id)) discarded.insert(event.auction_id);
+    }
+    return static_cast<std::size_t>(std::ranges::count_if(
+        events, [&discarded](const Event& one) { return !discarded.contains(one.auction_id); }));
+}
+
 void Log::check_history() const {
     std::size_t count = 0;
     for (std::string after = "0"; !after.empty();) {
@@ -269,7 +283,8 @@ void Log::check_history() const {
     }
     // Auctions may have ended since the log was read.
     Log now(world_);
-    if (!now.read() || (events_.size() <= count && count <= now.events_.size())) return;
+    if (!now.read()) return;
+    if (events_in_history(events_) <= count && count <= events_in_history(now.events_)) return;
     world_.report(Check::history_is_complete, "the log has " + std::to_string(events_.size()) +
                                                   " events, the history " + std::to_string(count));
 }

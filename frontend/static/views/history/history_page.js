@@ -73,6 +73,7 @@ export class HistoryPage {
     this.#unlisten?.();
     this.#unlisten = this.#store.listen({
       event: (event, id) => this.#addLive(event, id),
+      discarded: () => { this.#changed = true; },
     });
     this.#page = null;
     this.#table.show([]);
@@ -101,8 +102,9 @@ export class HistoryPage {
         if (!known.has(raw.id)) rows.push({ id: raw.id, event: readEvent(raw) });
       }
     }
-    this.#table.show(rows.map(({ id, event }) => this.#row(id, event)));
-    this.#showStatus(rows.length);
+    const shown = rows.filter(({ event }) => !this.#store.isDiscarded(event.auction_id));
+    this.#table.show(shown.map(({ id, event }) => this.#row(id, event)));
+    this.#showStatus(shown.length);
     this.#newest.hidden = this.#isNewest;
     this.#newest.href = this.#address({ before: null });
     this.#older.hidden = this.#page.complete && !this.#overflowed;
