@@ -1,9 +1,9 @@
 // Connects the parts of the page. The event stream updates the store, the store requests a frame,
 // and the frame draws the open view.
 
-import { earlyMe, readSales } from './connection/early_requests.js';
-import { readList } from './connection/lists.js';
+import { earlyMe } from './connection/early_requests.js';
 import { importEntry, retryLater } from './connection/modules.js';
+import { readSalesWith, refreshSalesWithAccount } from './connection/sale_list.js';
 import { Scope } from './connection/scope.js';
 import { localSeconds, serverClock } from './connection/server_clock.js';
 import { UpdateStream } from './connection/stream.js';
@@ -30,15 +30,13 @@ fillTexts(document);
 const store = new Store(requestDraw);
 const identity = new Identity();
 const house = new House();
-const sales = new Sales(store, async () => {
-  const first = await readSales();
-  return first && readList('api/sales', ['sales'], { first }).catch(() => null);
-});
+const sales = new Sales(store, readSalesWith);
 const standings = new Standings(store, identity);
 const watchList = new WatchList(store, standings);
 identity.listen(() => store.redrawPeople());
 identity.listen(() => sales.prefer(identity.saleIds));
 sales.prefer(identity.saleIds);
+refreshSalesWithAccount(sales, identity);
 sales.listen(drawEverything);
 earlyMe.then((me) => { if (me !== null) identity.update(me); });
 

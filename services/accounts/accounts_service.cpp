@@ -11,8 +11,10 @@
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
 #include "services/accounts/records/route_needs.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
+#include "services/contract/person.h"
 
 namespace gavel::accounts {
 namespace {
@@ -278,6 +280,13 @@ Task<Response> AccountsService::set_address(JSONRequest request) {
     if (object.contains("tax_number")) {
         patch["tax_number"] =
             read_clearable_text(object, "tax_number", limits::max_invoice_text_bytes);
+    }
+    if (const auto field = Fields(object).find("sale_id")) {
+        const std::uint64_t sale_id = parse_id(field->text()).value_or(0);
+        if (sale_id == 0) throw field->refusal("sale_id must be the id of a sale");
+        const json found =
+            co_await directory_.get("/sales/" + std::to_string(sale_id) + "?level=linearizable");
+        if (found.at("sale").at("rehearsal") == true) patch = patch_in_rehearsal(patch, sale_id);
     }
     co_await directory_.patch(account_of(request), patch);
     co_return no_content();

@@ -100,6 +100,10 @@ void append_json(std::string& text, const Event& event) {
     if (event.type == Event::Type::edited) text += R"(,"edited":true)"sv;
     if (is_settlement) ((text += R"(,"settlement":{)") += event.settlement) += '}';
     if (event.has_new_winner) text += R"(,"new_winner":true)"sv;
+    if (event.is_relisted) text += R"(,"relisted":true)"sv;
+    if (is_settlement && !event.affected.empty()) {
+        append_json_string(text += R"(,"affected":)"sv, event.affected);
+    }
     if (event.is_overruled) text += R"(,"overruled":true)"sv;
     text += R"(,"auction_id":)"sv;
     append_number(text, event.auction_id);
@@ -246,6 +250,8 @@ void read_event(JSONReader& in, Event& event) {
             is_settlement = true;
         } else if (name == "new_winner") {
             event.has_new_winner = in.raw() == "true";
+        } else if (name == "relisted") {
+            event.is_relisted = in.raw() == "true";
         } else if (name == "starting_bid") {
             event.starting_bid = in.money();
         } else if (name == "duration_seconds") {

@@ -79,7 +79,7 @@ void read_offer_facts(Event& event) {
 
 void read_facts(Event& event) {
     if (event.has_description()) read_description_facts(event);
-    if (event.type == Event::Type::settled) read_offer_facts(event);
+    if (event.type == Event::Type::settled && !event.is_relisted) read_offer_facts(event);
     const bool ends = event.type == Event::Type::closed || event.type == Event::Type::ended;
     visit_members(event.rule_state, [&](JSONReader& in, std::string_view name) {
         if (name == "live") {

@@ -282,6 +282,10 @@ std::vector<Notice> notices_of(std::span<const Event> events, std::string& leade
                 notices.push_back(notice_of(event, Notice::Kind::won, event.bidder));
                 notices.back().reason = Reason::offer_accepted;
             }
+            if (!event.affected.empty()) {
+                notices.push_back(notice_of(event, Notice::Kind::corrected, event.affected));
+                notices.back().reason = Reason::result_changed;
+            }
         } else if (event.type == Event::Type::corrected) {
             append_corrected(event, notices);
         } else if (is_end(event)) {

@@ -182,7 +182,7 @@ nlohmann::json joined_person(nlohmann::json person, const nlohmann::json& merged
         add({{"other_names", {{account, name}}}});
     }
     for (const char* list : {"other_emails", "other_names", "desk_emails", "subjects", "passkeys",
-                             "cards", "push", "parcel_addresses"}) {
+                             "cards", "push", "parcel_addresses", "rehearsals"}) {
         const nlohmann::json entries = merged.value(list, nlohmann::json::object());
         for (const auto& entry : entries.items()) add({{list, {{entry.key(), entry.value()}}}});
     }
@@ -194,6 +194,32 @@ nlohmann::json joined_person(nlohmann::json person, const nlohmann::json& merged
         if (person.contains("seats")) patch["seats"].merge_patch(person["seats"]);
         add(patch);
     }
+    return person;
+}
+
+nlohmann::json person_in_sale(nlohmann::json person, std::uint64_t sale_id) {
+    const auto all = person.value("rehearsals", nlohmann::json::object());
+    if (const auto own = all.find(std::to_string(sale_id)); own != all.end()) {
+        person.merge_patch(*own);
+    }
+    return person;
+}
+
+// A null would remove the rehearsal's own value, and so bring back the real one.
+nlohmann::json patch_in_rehearsal(nlohmann::json patch, std::uint64_t sale_id) {
+    for (nlohmann::json& value : patch) {
+        if (value.is_null()) value = "";
+    }
+    nlohmann::json outer;
+    outer["rehearsals"][std::to_string(sale_id)] = std::move(patch);
+    return outer;
+}
+
+nlohmann::json without_rehearsal(nlohmann::json person, std::uint64_t sale_id) {
+    const auto all = person.find("rehearsals");
+    if (all == person.end()) return person;
+    all->erase(std::to_string(sale_id));
+    if (all->empty()) person.erase(all);
     return person;
 }
 

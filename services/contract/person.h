@@ -29,6 +29,8 @@
 //     bought
 //     parcel_addresses   {KEY: address}, for which a postage was set or to which a parcel was sent;
 //                the ledgers have the keys
+//     rehearsals   {SALE: {address, tax_number, parcel_addresses}}, which replace these members in
+//                one rehearsal, and are erased when it is discarded
 //
 // A change is a JSON merge patch (RFC 7386), so members that a version does not know survive it.
 namespace gavel {
@@ -70,6 +72,12 @@ nlohmann::json corrected_person(nlohmann::json person, const EmailCorrection& co
 // allow. `merged` is the person of the merged account, and `account` is that account's number.
 nlohmann::json joined_person(nlohmann::json person, const nlohmann::json& merged,
                              const std::string& account);
+
+// The person as the papers of this sale show her, which differs only in a rehearsal.
+nlohmann::json person_in_sale(nlohmann::json person, std::uint64_t sale_id);
+// A patch of the person that has the effect of `patch` only in this rehearsal.
+nlohmann::json patch_in_rehearsal(nlohmann::json patch, std::uint64_t sale_id);
+nlohmann::json without_rehearsal(nlohmann::json person, std::uint64_t sale_id);
 
 // {name, address, tax_number?} of an invoice that was issued at this version of the people.
 nlohmann::json addressee_at(const nlohmann::json& person, std::uint64_t version);

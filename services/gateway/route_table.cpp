@@ -151,7 +151,8 @@ constexpr std::string_view of_item =
     "available_after_close price_includes_tax seats on_sale_until";
 constexpr std::string_view of_sale =
     "currency time_zone opens_at closes_at interval_seconds listed defaults rehearsal fees "
-    "guest_limit card_limit delivery starts_at ends_at goal capacity tickets_approve pay_at_door";
+    "guest_limit card_limit delivery starts_at ends_at goal capacity tickets_approve pay_at_door "
+    "show_total";
 constexpr std::string_view of_house =
     "currency time_zone bidder_names staff_sign_in iban bic account_holder payment_link tax_number";
 
@@ -178,7 +179,8 @@ std::vector<Route> rest_routes() {
          &AuctionsAPI::cancel},
         {"POST", "/api/auctions/extend", first(operators), audited("seconds"), &RelayAPI::write},
         {"POST", "/api/auctions/<auction_id>/corrections", first(desk),
-         audited("kind reason bidder all price force compete closes_at"), &AuctionsAPI::correct},
+         audited("kind reason bidder all price force compete closes_at sell_twice"),
+         &AuctionsAPI::correct},
         {"POST", "/api/auctions/<auction_id>/live", by_log(desk),
          audited("act ask amount step bidder level force sequence"), &RelayAPI::write},
         {"GET", "/api/auctions/<auction_id>/live", by_log(desk), unaudited, &RelayAPI::read_secret},
@@ -343,7 +345,9 @@ std::vector<Route> rest_routes() {
 
         // After the end of an auction
         {"POST", "/api/auctions/<auction_id>/offer", first(operators),
-         audited("bidder seconds price"), &RelayAPI::write},
+         audited("bidder seconds price force sell_twice"), &RelayAPI::write},
+        {"POST", "/api/auctions/<auction_id>/relist", first(by_log(sellers)),
+         audited_with_credential("sale_id starting_bid seller sell_twice"), &RelayAPI::write},
         {"POST", "/api/auctions/<auction_id>/copies", by_log(desk),
          audited("bidder price offer seconds force"), &RelayAPI::write},
         {"POST", "/api/auctions/<auction_id>/offer/accept", first(by_log(bidders)),
@@ -458,7 +462,7 @@ std::vector<Route> rest_routes() {
          with_deadline(&AccountsAPI::delete_account)},
         {"GET", "/api/accounts/<account>/unsettled", by_log(active_accounts), unaudited,
          &RelayAPI::read_secret},
-        {"PUT", "/api/accounts/<account>/address", active_accounts, audited(),
+        {"PUT", "/api/accounts/<account>/address", active_accounts, audited("sale_id"),
          with_deadline(&AccountsAPI::set_address)},
         {"PUT", "/api/accounts/<account>/email", desk, audited(),
          with_deadline(&AccountsAPI::give_email)},

@@ -65,6 +65,28 @@ TEST_CASE("copies: from format 28 on, none is sold for a deleted consignor") {
     }
 }
 
+TEST_CASE("copies: from format 36 on, a price below the reserve needs force") {
+    for (const std::uint8_t format : {std::uint8_t{35}, std::uint8_t{36}}) {
+        SoldOriginal b(format);
+        CHECK(b.code({.caller = "#0", .action = CopyLot{b.id, "#2", money(10)}}) ==
+              (format == 35 ? OutcomeCode::accepted : OutcomeCode::below_reserve));
+        b.done({.caller = "#0", .action = CopyLot{b.id, "#2", money(10), 0, true}});
+    }
+}
+
+TEST_CASE("relisting: a sold lot is sold again only on purpose, and a snapshot keeps the link") {
+    SoldOriginal b(36);
+    CreateAuction again{.name = "Lamp", .description = {}, .starting_bid = money(5)};
+    again.relists = b.id;
+    CHECK(b.code({.action = again}) == OutcomeCode::sold_twice);
+    again.sells_twice = true;
+    again.relists = b.done({.action = again});
+    CHECK(b.code({.action = again}) == OutcomeCode::not_over);
+    const AuctionBook read = AuctionBook::deserialize(b.book.serialize());
+    CHECK(read.find(again.relists)->relists == b.id);
+    CHECK(read.find(b.id)->settlement->relisted_as == std::vector{again.relists});
+}
+
 TEST_CASE("copies: a snapshot keeps the reserve of the original") {
     SoldOriginal b(28);
     const AuctionId copy = b.offer_copy();

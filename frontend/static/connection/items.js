@@ -1,7 +1,6 @@
 // Reads the items of a sale. They have no events, so a page polls them while it shows them.
 
 import { ITEMS_POLL_MS } from '../limits.js';
-import { pathFor } from '../state/audience.js';
 import { answerAt, Loader } from './loader.js';
 import { read } from './requests.js';
 import { salePath } from './writes.js';
@@ -28,7 +27,7 @@ export async function readItems(saleId) {
 export class ItemWatch extends Loader {
   /** @param {() => void} onChange */
   constructor(onChange, pauseMs = ITEMS_POLL_MS) {
-    super(answerAt((saleId) => pathFor(itemsPath(saleId)), 'items'),
+    super(answerAt((saleId) => itemsPath(saleId), 'items'),
       { ifAbsent: { items: [] }, pauseMs, onChange });
   }
 

@@ -1,7 +1,6 @@
 // Reads a whole sale, with its description, sponsors and screen. Sales have no events, so a page
 // polls one while it shows these.
 
-import { pathFor } from '../state/audience.js';
 import { answerAt, Loader } from './loader.js';
 
 /**
@@ -20,7 +19,7 @@ export class SaleWatch extends Loader {
    * @param {number | ((data: Partial<Api.OneSale> | null) => number)} pauseMs
    */
   constructor(onChange, pauseMs) {
-    super(answerAt((id) => pathFor(`api/sales/${encodeURIComponent(id)}`),
+    super(answerAt((id) => `api/sales/${encodeURIComponent(id)}`,
       ({ sale }) => typeof sale?.id === 'string'), {
       ifAbsent: {}, pauseMs,
       onChange: () => {

@@ -26,6 +26,7 @@ const REFUSALS = {
   not_sold: texts.correcting.notSold,
   reserve_rises: texts.correcting.reserveRises,
   consignor_deleted: texts.copies.consignorDeleted,
+  sold_twice: texts.selling.twice,
   not_own_entry: texts.correcting.notOwnEntry,
   fees_rise: texts.fees.rise,
   above_balance: texts.checkout.aboveBalance,
@@ -140,6 +141,16 @@ export function discardSale(id, onRetry) {
  */
 export function createLot(fields, onRetry, key) {
   return send('POST', 'api/auctions', fields, onRetry, key);
+}
+
+/**
+ * @param {string} id of the ended lot
+ * @param {Api.RelistedLot} fields
+ * @param {() => void} onRetry
+ * @param {string} [key]
+ */
+export function relistLot(id, fields, onRetry, key) {
+  return send('POST', `${auctionPath(id)}/relist`, fields, onRetry, key);
 }
 
 /**

@@ -23,14 +23,15 @@ export function dueWords(lot, price) {
  * @param {Fees} fees
  * @param {string | null} currency
  * @returns {string | null}
+ * @param {number} [billed] the cost for this buyer, if the server has calculated it
  */
-export function costWords(price, fees, currency) {
+export function costWords(price, fees, currency, billed) {
   if (!Number.isFinite(price)) return null;
   const { premium, tax, total } = costOf(price, fees, currency);
-  if (premium === 0 && tax === 0) return null;
+  if ((premium === 0 && tax === 0) || billed === price) return null;
   const withPremium = tax === 0 ? texts.invoice.withPremium : texts.invoice.withBoth;
   return (premium === 0 ? texts.invoice.withTax : withPremium)({
-    price: formatMoneyBriefly(price, currency), cost: formatMoneyBriefly(total, currency),
+    price: formatMoneyBriefly(price, currency), cost: formatMoneyBriefly(billed ?? total, currency),
   });
 }
 

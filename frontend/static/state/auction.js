@@ -66,6 +66,7 @@ export function readAuction(raw, before) {
     currency: rules?.currency ?? null, // null: the default currency
     isSettled: raw.settlement !== undefined, // or being settled
     offer: raw.settlement?.offer ?? null, // the last one
+    relistedAs: raw.settlement?.relisted_as?.at(-1) ?? null, // the newest lot for the same object
   };
   for (const name of TEXT_FIELDS) auction[name] = text(raw[name]);
   return auction;

@@ -28,6 +28,9 @@ export class Sales {
   #isRestoreWaiting = false;
   /** @type {string[]} the sales in which the user takes part */
   #own = [];
+  /** @type {string[]} sales that the user has reached by a link, which the list may leave out */
+  #linked = [];
+  #isLinkedUnread = false;
   #asked = 0;
   #answered = 0; // the newest request with an answer
   /** @type {ReturnType<typeof setTimeout> | null} */
@@ -37,7 +40,8 @@ export class Sales {
 
   /**
    * @param {import('./store.js').Store} store
-   * @param {() => Promise<Api.Sales | null>} read resolves with null without a connection
+   * @param {(linked: string[]) => Promise<Api.Sales | null>} read also reads these sales, and
+   *   resolves with null without a connection
    */
   constructor(store, read) {
     this.#read = read;
@@ -50,10 +54,10 @@ export class Sales {
     });
   }
 
-  /** True after the first answer. */
-  get loaded() { return this.#loaded; }
+  /** True after the first answer, unless a sale from a link is being read. */
+  get loaded() { return this.#loaded && !this.#isLinkedUnread; }
 
-  /** Oldest first, also those that are not listed. */
+  /** Oldest first, also the unlisted ones that the user may know. */
   get all() { return this.#all; }
 
   /** True if the house has lots without a sale. */
@@ -82,7 +86,17 @@ export class Sales {
   choose(id) {
     if (id === this.#chosen) return;
     this.#chosen = id;
+    this.include(id);
     this.#notify();
+  }
+
+  /** @param {string | null} id of a sale that the page needs even if it is not listed */
+  include(id) {
+    if (id === null || !/^\d+$/.test(id) || this.#linked.includes(id)) return;
+    this.#linked.push(id);
+    if (this.#byId.has(id)) return;
+    this.#isLinkedUnread = true;
+    if (this.#loaded) this.refresh();
   }
 
   /** @param {string[]} ids of the sales in which the user is a guest, has bid or has ordered */
@@ -107,7 +121,8 @@ export class Sales {
   async refresh() {
     this.#asked += 1;
     const question = this.#asked;
-    const answer = await this.#read();
+    const linked = [...this.#linked];
+    const answer = await this.#read(linked);
     if (question < this.#answered) return;
     if (answer === null) {
       this.#refreshIn(REFRESH_RETRY_MS);
@@ -120,7 +135,11 @@ export class Sales {
     if (isWaiting) this.#refreshIn(RESTORE_POLL_MS);
     const isSame = hasLooseLots === this.#hasLooseLots && isWaiting === this.#isRestoreWaiting
       && JSON.stringify(all) === JSON.stringify(this.#all);
-    if (this.#loaded && isSame) return;
+    const wasLoaded = this.loaded;
+    this.#isLinkedUnread = this.#linked.slice(linked.length)
+      .some((id) => !all.some((sale) => sale.id === id));
+    if (this.#isLinkedUnread) this.refresh();
+    if (wasLoaded && isSame) return;
     this.#loaded = true;
     this.#hasLooseLots = hasLooseLots;
     this.#isRestoreWaiting = isWaiting;

@@ -16,6 +16,7 @@ declare module '*/backlog.js' {
 
 declare module '*/early_requests.js' {
   const CAN_SHARE: boolean;
+  function readSales(): Promise<Api.Sales | null>;
   function streamPath(saleId: string | null, isQuick?: boolean): string;
   function lockStream(name: string, options: LockOptions): Promise<{ release(): void } | null>;
 }

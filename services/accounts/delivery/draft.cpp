@@ -32,8 +32,8 @@ MailedLot::Standing standing_in(const json& auction, const Holder& bidder) {
         const std::string winner =
             auction.contains("outcome") ? text_member(auction, "winner") : leader;
         const json settlement = auction.value("settlement", json::object());
-        return bidder.is(settlement.value("winner", winner)) ? Standing::has_won
-                                                             : Standing::owes_nothing;
+        if (bidder.is(settlement.value("winner", winner))) return Standing::has_won;
+        return settlement.contains("winner") ? Standing::passed_on : Standing::owes_nothing;
     }
     if (!bidder.is(leader)) return Standing::trails;
     for (const json& correction : auction.value("corrections", json::array())) {
@@ -112,6 +112,8 @@ Draft::Draft(Directory& directory, const json& request, bool is_push)
             } else {
                 amounts_[notice.auction_id] = {stored.at("amount_units")};
             }
+            if (notice.reason == Notice::Reason::result_changed)
+                new_results_.insert(notice.auction_id);
         }
         for (json part : request.value("enclosed", json::array())) {
             part["account"] = addressed_;
@@ -191,6 +193,9 @@ Task<> Draft::read_lots() {
     }
     for (const auto& sale : lots_in_sales_) co_await read_sale_of(sale.first, sale.second);
     for (const auto& sale : won_in_sales_) co_await read_cost_of(sale.first, sale.second);
+    if (kind_ == Notice::Kind::offered) co_await read_offers();
+    if (kind_ != Notice::Kind::corrected) co_return;
+    for (const auto& sale : lots_in_sales_) co_await read_credit(sale.first, sale.second.front());
 }
 
 void Draft::add_lot(std::uint64_t auction_id, const json& auction) {
@@ -208,7 +213,8 @@ void Draft::add_lot(std::uint64_t auction_id, const json& auction) {
                                 !corrections.empty() &&
                                 corrections.back().at("kind") == "void_result";
     if ((auction.contains("discarded") && !is_voided_copy) ||
-        (is_corrected && kind_ == Notice::Kind::won && !has_won))
+        (kind_ == Notice::Kind::won && !has_won &&
+         (is_corrected || standing == MailedLot::Standing::passed_on)))
         return;
     const std::string outcome = kind_ == Notice::Kind::lost ? text_member(auction, "outcome") : "";
     if (outcome == "SOLD" && has_won) return;
@@ -217,7 +223,10 @@ void Draft::add_lot(std::uint64_t auction_id, const json& auction) {
         won_in_sales_[text_member(auction, "sale_id")].push_back(auction_id);
     }
     const json end = auction.value("closing_time", json());
-    if ((is_mailed_win || (is_about_bidding && end.is_number())) && auction.contains("sale_id")) {
+    const bool has_new_result = new_results_.contains(auction_id);
+    const bool needs_sale = is_mailed_win || has_new_result || kind_ == Notice::Kind::offered ||
+                            (is_about_bidding && end.is_number());
+    if (needs_sale && auction.contains("sale_id")) {
         lots_in_sales_[text_member(auction, "sale_id")].push_back(auction_id);
     }
     lots_[auction_id] = {
@@ -228,6 +237,7 @@ void Draft::add_lot(std::uint64_t auction_id, const json& auction) {
         end.is_number() ? static_cast<std::int64_t>(end.get<double>()) : 0,
         standing};
     lots_[auction_id].units = auction.value("units", std::int64_t{1});
+    lots_[auction_id].may_be_paid = has_new_result && !has_won && !auction.contains("sale_id");
     if (outcome != "UNSOLD" && outcome != "SOLD") return;
     const bool has_no_hammer = auction.contains("live") && auction.value("reserve_met", true);
     lots_[auction_id].loss =
@@ -255,6 +265,28 @@ Task<> Draft::read_cost_of(std::string sale_id, std::vector<std::uint64_t> lot_i
         lots_[lot].delivery = text_member(answer, "delivery");
         lots_[lot].card = card_to_charge_in(answer);
     }
+}
+
+Task<> Draft::read_offers() {
+    const json page = co_await directory_.get("/settlement?level=linearizable&limit=1&bidder=" +
+                                              percent_encode(name_of_account(holder_.account)));
+    std::map<std::uint64_t, MailedLot> open;
+    for (const json& offer : page.at("offers")) {
+        auto entry = lots_.extract(parse_id(text_member(offer, "auction_id")).value_or(0));
+        if (entry.empty()) continue;
+        const double end = offer.at("settlement").at("offer").at("ends_at");
+        entry.mapped().closing_time = static_cast<std::int64_t>(end);
+        if (offer.contains("cost")) entry.mapped().owed = money_of_sum(offer["cost"]);
+        open.insert(std::move(entry));
+    }
+    lots_ = std::move(open);
+}
+
+Task<> Draft::read_credit(std::string sale_id, std::uint64_t lot_id) {
+    const std::string path = invoice_path(parse_id(sale_id).value_or(0), holder_.account);
+    const json answer = co_await directory_.get(path + "?level=linearizable");
+    const Money balance = money_of_sum(answer.at("invoice").at("balance"));
+    if (balance.units < 0) lots_[lot_id].credit = {-balance.units};
 }
 
 Task<> Draft::read_debts() {

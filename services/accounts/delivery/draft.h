@@ -56,6 +56,9 @@ class Draft {
     void add_lot(std::uint64_t auction_id, const nlohmann::json& auction);
     Task<> read_sale_of(std::string sale_id, std::vector<std::uint64_t> lot_ids);
     Task<> read_cost_of(std::string sale_id, std::vector<std::uint64_t> lot_ids);
+    // Adds the cost and the end of each offer, and drops those that can no longer be accepted.
+    Task<> read_offers();
+    Task<> read_credit(std::string sale_id, std::uint64_t lot_id);
     Task<> read_debts();
     // Adds the debts outside sales, and notes the sales in which a bill is open.
     void add_debts(const nlohmann::json& page);
@@ -76,6 +79,7 @@ class Draft {
     AccountNumber addressed_ = house_account;
     Notice::Kind kind_ = Notice::Kind::won;
     std::map<std::uint64_t, Money> amounts_;  // by auction: the amount in its last notice
+    std::set<std::uint64_t> new_results_;     // auctions whose notice is about a changed result
     std::set<std::uint64_t> sales_;           // that have the documents or open bills
     std::set<std::uint64_t> numbers_;         // of these documents; see Notice::number
     Money sum_ = {};                          // of a payment or refund

@@ -77,9 +77,29 @@ std::string standing_text(const Letterhead& head, const MailedLot& lot, const st
         case Standing::leads: return head.say("standing.leads", {{"price", price}});
         case Standing::leads_again: return head.say("standing.leadsAgain", {{"price", price}});
         case Standing::has_won: return head.say("standing.hasWon", {{"price", price}});
+        case Standing::passed_on:
         case Standing::owes_nothing: break;
     }
     return head.say("standing.owesNothing");
+}
+
+std::string offer_text(const Letterhead& head, const MailedLot& lot) {
+    const std::string total = head.amount(lot.owed.value_or(Money()), lot.currency);
+    return (has_fees({lot}) ? ' ' + head.say("lot.offerCost", {{"total", total}}) : "") + ' ' +
+           time_text(head, "lot.offerEnd", lot.closing_time, lot.time_zone);
+}
+
+// With a blank before it.
+std::string refund_text(const Letterhead& head, const MailedLot& lot) {
+    if (lot.may_be_paid) return ' ' + head.say("lot.ifPaid", {{"house", head.house}});
+    if (lot.credit.units == 0) return "";
+    return ' ' + head.say("lot.credit", {{"house", head.house},
+                                         {"sale", normalize_name(lot.sale_name)},
+                                         {"amount", head.amount(lot.credit, lot.currency)}});
+}
+
+bool is_passed_on(const MailedLot& lot) {
+    return lot.standing == MailedLot::Standing::passed_on;
 }
 
 std::string sentence_about(const Letterhead& head, Kind kind, const MailedLot& lot) {
@@ -91,11 +111,13 @@ std::string sentence_about(const Letterhead& head, Kind kind, const MailedLot& l
     switch (kind) {
         case Kind::unpaid: return say(lot.auction_id == 0 ? "lot.balance" : "lot.won");
         case Kind::won: return say("lot.won");
-        case Kind::offered: return say("lot.offered");
+        case Kind::offered: return say("lot.offered") + offer_text(head, lot);
         case Kind::outbid: return say("lot.outbid") + end_text(head, lot);
         case Kind::extended:
         case Kind::prolonged: return say("lot.extended") + end_text(head, lot);
-        case Kind::corrected: return say("lot.corrected") + ' ' + standing_text(head, lot, price);
+        case Kind::corrected:
+            return say(is_passed_on(lot) ? "lot.passedOn" : "lot.corrected") + ' ' +
+                   standing_text(head, lot, price) + refund_text(head, lot);
         case Kind::invoice_issued:
         case Kind::invoice_paid:
         case Kind::gift_receipt:
@@ -137,7 +159,9 @@ std::string subject_about(const Letterhead& head, Kind kind, const std::vector<M
         case Kind::outbid: return say("subject.outbid");
         case Kind::extended:
         case Kind::prolonged: return say("subject.extended");
-        case Kind::corrected: return say("subject.corrected");
+        case Kind::corrected:
+            return say(std::ranges::all_of(lots, is_passed_on) ? "subject.passedOn"
+                                                               : "subject.corrected");
         case Kind::invoice_issued:
         case Kind::invoice_paid:
         case Kind::gift_receipt:

@@ -29,10 +29,18 @@ struct MailedLot {
     std::uint64_t auction_id = 0;  // 0: in a reminder, the balance in the sale `name`
     std::string name;
     Money amount;
-    std::string currency = {};      // "": the house's
-    std::int64_t closing_time = 0;  // Unix time; 0: the lot does not end by itself
+    std::string currency = {};  // "": the house's
+    std::int64_t closing_time =
+        0;  // Unix time; 0: the lot does not end by itself. Of an offer: its end
     // After a correction: what the lot is for the reader now.
-    enum class Standing : std::uint8_t { trails, leads, leads_again, has_won, owes_nothing };
+    enum class Standing : std::uint8_t {
+        trails,
+        leads,
+        leads_again,
+        has_won,
+        owes_nothing,
+        passed_on
+    };
     Standing standing = Standing::trails;
     // Of a lot in a sale: its part of the mail's sum, with premium and tax.
     std::optional<Money> owed = {};
@@ -47,6 +55,9 @@ struct MailedLot {
     std::optional<std::string> card = {};  // as in PaymentFacts
     // Of a balance in a reminder: the invoice, as the API has it.
     std::shared_ptr<const nlohmann::json> bill = {};
+    // After a new result, for the first lot of each sale: what the house owes the reader there.
+    Money credit = {};
+    bool may_be_paid = false;  // the reader has lost a lot outside sales, which has no bill
 };
 
 // One mail for notices of one kind about one or more lots. It has a link that signs the reader in

@@ -67,7 +67,7 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
     add(bids_handler(submitter_));
     add(receipts_handler(submitter_));
     add(live_handler(submitter_));
-    add(sales_handler(submitter_, courier_));
+    add(sales_handler(submitter_, people_, courier_));
     add(items_handler(submitter_, courier_));
     add(guests_handler(submitter_, people_));
     add(seats_handler(submitter_, people_));

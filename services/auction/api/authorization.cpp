@@ -469,6 +469,15 @@ CallingAccount find_account(const Caller& caller, const AccountTable& accounts,
             credential->is_from_code};
 }
 
+CallingAccount find_reader(const Caller& caller, const AccountTable& accounts,
+                           std::int64_t now_us) {
+    try {
+        return find_account(caller, accounts, now_us);
+    } catch (const HTTPError&) {
+        return {};
+    }
+}
+
 bool is_active_staff(const CallingAccount& caller) {
     return caller.role && is_staff(*caller.role) && caller.state == AccountState::active;
 }

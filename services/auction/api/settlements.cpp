@@ -67,7 +67,8 @@ class Page {
             total += invoiced ? invoiced->share.cost : price;
             owed += invoiced ? invoiced->share.owed : is_paid ? 0 : price;
         }
-        append_lot(row_->lots, auction, result.winner.empty() ? nullptr : &result.price, invoiced);
+        JSONObject lot(row_->lots);
+        add_lot(lot, auction, result.winner.empty() ? nullptr : &result.price, invoiced);
     }
     std::string rows() {
         finish_row();
@@ -96,10 +97,23 @@ class Page {
         return invoiced_[auction.id];
     }
 
-    // `price` is null if there is no winner.
-    void append_lot(std::string& out, const Auction& auction, const Money* price,
-                    const std::optional<Invoiced>& invoiced = {}) const {
+    void append_offer(std::string& out, const Auction& auction, const LotOffer& offer) const {
         JSONObject members(out);
+        add_lot(members, auction, &offer.price, {});
+        const std::int64_t due = auction.amount_due(offer.price).units;
+        Units cost = due;
+        if (const Sale* const sale = sales_.find(auction.sale_id())) {
+            const std::string holder = live_.book().accounts().holder_named(offer.bidder);
+            const Party& buyer = sale->ledger.party(is_public_ ? PartyId() : PartyId::of(holder));
+            cost = cost_at_price(*sale, buyer, due, auction.details_or_empty().hammer_tax);
+        }
+        append_units(members.begin("cost"), cost, any_currency());
+    }
+
+  private:
+    // `price` is null if there is no winner.
+    void add_lot(JSONObject& members, const Auction& auction, const Money* price,
+                 const std::optional<Invoiced>& invoiced) const {
         members.text("auction_id", std::to_string(auction.id));
         members.number("lot", static_cast<std::int64_t>(auction.number));
         members.text("name", auction.name);
@@ -121,8 +135,15 @@ class Page {
             if (price != nullptr) members.money("amount", auction.amount_due(*price));
         }
         std::string settlement = public_settlement(auction, live_.book().public_clock());
+        if (auction.settlement && auction.settlement->has_private_marks && !is_public_) {
+            JSONMembers marks(settlement, settlement.empty());
+            append_marks(marks, *auction.settlement, live_.book().public_clock());
+        }
         if (invoiced) {
             append_units(members.begin("owed"), invoiced->share.owed, any_currency());
+            if (invoiced->share.part_paid > 0) {
+                append_units(members.begin("part_paid"), invoiced->share.part_paid, any_currency());
+            }
             if (invoiced->delivery != DeliveryState::none) {
                 members.text("delivery", to_string(invoiced->delivery));
             }
@@ -139,7 +160,6 @@ class Page {
         }
     }
 
-  private:
     struct Row {
         Place place;
         std::string bidder;
@@ -235,8 +255,10 @@ void append_offers(std::string& offers, const Place& first, const LiveBook& live
         const bool is_open =
             offer != nullptr && SettlementIndex::place_of(offer->bidder, auction.id) == *at;
         const auto invoiced = page.invoiced_in_sale(auction);
-        if (!is_open || (invoiced && invoiced->is_taken())) continue;
-        page.append_lot(offers, auction, &offer->price);
+        if (!is_open || auction.settlement->is_marked() || (invoiced && invoiced->is_taken())) {
+            continue;
+        }
+        page.append_offer(offers, auction, *offer);
         ++count;
     }
 }

@@ -189,7 +189,7 @@ struct SalePlace {
     // With its sale, or by the undo of the `pass_out` that made it. It has no result.
     bool is_discarded = false;
     // Only for copies that were made from format 28 on. The original's reserve is not a rule of the
-    // copy; it is kept for warnings, because the original can be archived first.
+    // copy; it is kept here, because the original can be archived first.
     bool is_copy = false;
     std::optional<Money> reserve_of_original = {};
     bool operator==(const SalePlace&) const = default;
@@ -229,6 +229,7 @@ struct Auction {
     Boxed<Settlement> settlement;
     std::vector<Correction> corrections;  // at most limits::max_corrections
     Boxed<SalePlace> place;               // null: it is in no sale. Otherwise it has a rule state.
+    AuctionId relists = 0;                // as in CreateAuction
     // Index of the last log entry that changed this auction. 0: unknown, because no command of
     // rules version 5 or later has been applied.
     std::uint64_t changed_index = 0;

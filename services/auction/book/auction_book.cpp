@@ -290,9 +290,11 @@ std::optional<Receipt> AuctionBook::write_journal(const Command& command, const 
         }
         if (auto* const offer = std::get_if<OfferLot>(&*act.action)) {
             offer->passed_over = std::exchange(excluded_bidders_, {});
+            offer->force = offer->sells_twice = false;
         }
         if (auto* const correct = std::get_if<CorrectAuction>(&*act.action)) {
             act.entered_by = command.caller.value_or("");
+            correct->sells_twice = false;
             // A correction after the end has begun the settlement.
             if (auction->settlement || auction->highest_bidder().empty()) correct->competes = false;
             if (const auto& amendment = correct->amendment) {
@@ -361,6 +363,10 @@ Outcome AuctionBook::decide(const Command& command) {
 // ---- Creating ----------------------------------------------------------------------------------
 
 Outcome AuctionBook::decide(const CreateAuction& create, const Command& command) {
+    return create.relists == 0 ? create_lot(create, command) : relist(create, command);
+}
+
+Outcome AuctionBook::create_lot(const CreateAuction& create, const Command& command) {
     CreateAuction timed = in_log_time(create);
     if (create.sale_id != 0) return add_to_sale(std::move(timed), command);
     if (const auto refusal = refusal_of(*this, timed, command)) return {.code = *refusal};
@@ -392,6 +398,7 @@ Outcome AuctionBook::make_auction(AuctionId id, const CreateAuction& create, con
     if (!create.details.is_empty()) auction->details = create.details;
     auction->starting_bid = create.starting_bid;
     auction->needs_account = create.needs_account;
+    auction->relists = create.relists;
     std::int64_t opened_us = time_us_;
     if (create.rules && create.rules->opens_at_us > time_us_) {
         opened_us = create.rules->opens_at_us;

@@ -69,11 +69,13 @@ struct BookEvent {
     Event::Type type = Event::Type::created;
     AuctionStatus status = AuctionStatus::open;
     bool has_new_winner = false;
+    bool names_former_winner = false;  // settled
     // live: the act that the clerk has done, or undone. corrected: an undo has discarded the lot.
     LiveAct act = LiveAct::bid;
     bool is_undone = false;
-    bool was_sold = false;    // corrected: the lot that the undo has discarded
-    bool is_removed = false;  // corrected: the lot was removed from its sale
+    bool was_sold = false;     // corrected: the lot that the undo has discarded
+    bool is_removed = false;   // corrected: the lot was removed from its sale
+    bool is_relisted = false;  // settled: a new lot sells the object again
 };
 
 struct Applied {
@@ -344,7 +346,8 @@ class AuctionBook {
 
     // Corrections (decisions/corrections.cpp). Each adds what it has changed to `made`.
     Outcome void_bid(Auction& auction, Correction& made);
-    Outcome award(Auction& auction, Correction& made, const CorrectAuction& correct);
+    Outcome award(Auction& auction, Correction& made, const CorrectAuction& correct,
+                  const Command& command);
     void compete(Auction& auction, Correction& made);
     Outcome void_result(Auction& auction, Correction& made);
     Outcome amend(Auction& auction, Correction& made, const EditAuction& amendment,
@@ -352,6 +355,8 @@ class AuctionBook {
     void replace_result(Auction& auction, Correction& made);
 
     // Sales (decisions/sales.cpp).
+    Outcome create_lot(const CreateAuction& create, const Command& command);
+    Outcome relist(const CreateAuction& create, const Command& command);
     Outcome add_to_sale(CreateAuction create, const Command& command);
     Outcome expire(Sale& sale);
     void steer(Sale& sale, SaleStep step, const Command& command);

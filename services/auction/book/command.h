@@ -43,6 +43,8 @@ struct CreateAuction {
     // 0: none. With a sale it has rules, which have the sale's currency and no opening time.
     SaleId sale_id = 0;
     std::string lot_number = {};  // in the sale; "": the next one
+    AuctionId relists = 0;        // the ended lot whose object this one sells again; 0: none
+    bool sells_twice = false;     // also if may_sell_twice()
     bool operator==(const CreateAuction&) const = default;
 };
 
@@ -63,6 +65,7 @@ struct CorrectAuction {
     // journal has it only if there was such a leader.
     bool competes = false;
     bool holds_price = false;  // amend, only in journals: as in SteerLot
+    bool sells_twice = false;  // award, not in journals: as in CreateAuction
     bool operator==(const CorrectAuction&) const = default;
 };
 
@@ -149,6 +152,9 @@ struct OfferLot {
     std::optional<Money> price = {};                   // no value: the bidder's own highest bid
     // Only in journals: bidders_to_pass_over(), since a proof is checked without the accounts.
     std::vector<std::string> passed_over = {};
+    // These two are not in journals.
+    bool force = false;        // also below the reserve
+    bool sells_twice = false;  // as in CreateAuction
     bool operator==(const OfferLot&) const = default;
 };
 
@@ -288,7 +294,7 @@ struct CopyLot {
     std::string bidder;
     std::optional<Money> price = {};  // no value: the bidder's own highest bid
     std::int64_t offer_seconds = 0;   // 0: it is sold at once
-    bool force = false;               // also above the bidder's limit
+    bool force = false;               // also above the bidder's limit, or below the reserve
     bool operator==(const CopyLot&) const = default;
 };
 

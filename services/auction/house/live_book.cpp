@@ -84,7 +84,7 @@ void add_correction(Event& event, const Auction& auction, const PublicClock& clo
     }
     if (auction.is_discarded() && event.correction.empty()) {
         event.correction = "discard";
-        event.summary = "discarded with its sale";
+        event.summary = discarded_sale_summary;
     }
     if (event.correction == "discard") return;
     const Correction& made = auction.corrections.back();
@@ -92,6 +92,15 @@ void add_correction(Event& event, const Auction& auction, const PublicClock& clo
     event.summary = correction_summary(auction, made);
     event.affected = made.affected;
     if (made.kind == CorrectionKind::void_bid) event.voided = made.bidder;
+}
+
+// The winner before the last offer; "": there was none. REQUIRES: the lot has an offer
+std::string winner_before_offer(const Auction& auction) {
+    Settlement before = *auction.settlement;
+    before.offers.pop_back();
+    if (const LotOffer* const accepted = before.accepted_offer()) return accepted->bidder;
+    const Correction* const corrected = auction.corrected_result();
+    return corrected != nullptr ? corrected->bidder : result_of(auction).winner;
 }
 
 Event event_of(const BookEvent& decided, const Auction& auction, std::uint64_t index) {
@@ -104,6 +113,8 @@ Event event_of(const BookEvent& decided, const Auction& auction, std::uint64_t i
     event.time_us = decided.time_us;
     event.bid_number = decided.bid_number;
     event.has_new_winner = decided.has_new_winner;
+    event.is_relisted = decided.is_relisted;
+    if (decided.names_former_winner) event.affected = winner_before_offer(auction);
     if (event.type == Event::Type::live) {
         event.act = public_act(auction, decided.act, decided.is_undone);
         event.summary = live_summary(event.act);
@@ -143,7 +154,9 @@ void add_public_values(Event& event, const Auction& auction, const PublicClock& 
     }
     if (event.type == Type::settled) {
         add_result(event, auction);
-        event.name = settlement_summary(auction);
+        event.name = event.is_relisted
+                         ? "relisted as " + std::to_string(auction.settlement->relisted_as.back())
+                         : settlement_summary(auction);
         event.settlement = public_settlement(auction, clock);
         return;
     }

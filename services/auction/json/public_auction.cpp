@@ -128,6 +128,7 @@ std::string public_details(const Auction& auction, const PublicClock& clock) {
         members.text("lot_number", auction.place->lot_number);
         if (auction.place->is_discarded) members.flag("discarded", true);
     }
+    if (auction.relists != 0) members.text("relists", std::to_string(auction.relists));
     if (!auction.corrections.empty()) {
         append_corrections(members.begin("corrections"), auction, clock);
         // A lot with rules has the number in its rule state, since it also changes without a
@@ -136,6 +137,13 @@ std::string public_details(const Auction& auction, const PublicClock& clock) {
     }
     if (auction.details) append_details(members, *auction.details);
     return out;
+}
+
+void append_marks(JSONMembers& members, const Settlement& settlement, const PublicClock& clock) {
+    if (settlement.paid_us != 0) members.time("paid_at", clock.at(settlement.paid_us));
+    if (settlement.collected_us != 0) {
+        members.time("collected_at", clock.at(settlement.collected_us));
+    }
 }
 
 std::string public_settlement(const Auction& auction, const PublicClock& clock) {
@@ -147,24 +155,27 @@ std::string public_settlement(const Auction& auction, const PublicClock& clock) 
         members.text("winner", accepted->bidder);
         members.money("price", accepted->price);
     }
-    if (settlement.paid_us != 0) members.time("paid_at", clock.at(settlement.paid_us));
-    if (settlement.collected_us != 0) {
-        members.time("collected_at", clock.at(settlement.collected_us));
-    }
+    if (!settlement.has_private_marks) append_marks(members, settlement, clock);
     if (settlement.offers.size() > settlement.overruled_offers) {
         append_offer(members.begin("offer"), settlement.offers.back(), clock);
+    }
+    if (!settlement.relisted_as.empty()) {
+        JSONList ids = members.list("relisted_as");
+        for (const AuctionId id : settlement.relisted_as) ids.text(std::to_string(id));
     }
     return out;
 }
 
 std::string settlement_summary(const Auction& auction) {
     const Settlement& settlement = *auction.settlement;
-    if (!settlement.is_marked() && settlement.offers.size() > settlement.overruled_offers) {
+    const bool shows_marks = settlement.is_marked() && !settlement.has_private_marks;
+    if (!shows_marks && settlement.offers.size() > settlement.overruled_offers) {
         const LotOffer& offer = settlement.offers.back();
         if (offer.answer == LotOffer::Answer::accepted) return offer.bidder + ": accepted the lot";
         if (offer.answer == LotOffer::Answer::declined) return offer.bidder + ": declined the lot";
         return offer.bidder + ": offered at " + summary_amount(auction, offer.price);
     }
+    if (settlement.has_private_marks) return current_result(auction).winner;
     return current_result(auction).winner + (settlement.paid_us != 0 ? ": paid" : ": not paid") +
            (settlement.collected_us != 0 ? ", collected" : "");
 }

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <string>
 
+#include "common/base/json_writer.h"
 #include "services/auction/book/auction.h"
 #include "services/auction/book/public_clock.h"
 
@@ -18,6 +19,8 @@ std::string public_details(const Auction& auction, const PublicClock& clock);
 std::string correction_summary(const Auction& auction, const Correction& one);
 // Its payment, its collection and the newest offer of the lot; "" when there is none of them.
 std::string public_settlement(const Auction& auction, const PublicClock& clock);
+// Adds `paid_at` and `collected_at`, which public_settlement() leaves out if they are private.
+void append_marks(JSONMembers& members, const Settlement& settlement, const PublicClock& clock);
 // The same for people, such as `ann: paid, collected` or `bob: offered at $60.0`. REQUIRES: the
 // auction has a settlement.
 std::string settlement_summary(const Auction& auction);

@@ -230,18 +230,23 @@ void write_item_sums(SaleWriter& out, const char*) {
         has_late_appeal |= item.details.is_appeal() && item.details.is_available_after_close;
     }
     out.number("item_count", static_cast<std::int64_t>(out.sale.items.size()));
-    append_units(out.begin("items_total"), total, out.sale.details.currency);
+    if (out.view.is_for_staff || out.sale.details.has_public_total()) {
+        append_units(out.begin("items_total"), total, out.sale.details.currency);
+    }
     out.number("appeal_count", appeals);
     out.number("ticket_count", tickets);
     if (tickets != 0) out.number("seats_taken", out.sale.seats_taken());
     if (has_late_appeal) out.flag("takes_gifts_after_close", true);
 }
 
+// The parts are only for the staff, since `lots` and the sale's `total` would give the discounts.
 void write_raised(SaleWriter& out, const char* name) {
+    if (!out.view.is_for_staff && !out.sale.details.has_public_total()) return;
     const Sale& sale = out.view.with_ledger != nullptr ? *out.view.with_ledger : out.sale;
     if (const auto raised = raised_in(out.view.book, sale)) {
         JSONObject sums = out.object(name);
-        add_raised(sums, *raised, sale.details.currency);
+        if (out.view.is_for_staff) return add_raised(sums, *raised, sale.details.currency);
+        append_units(sums.begin("total"), raised->total(), sale.details.currency);
     }
 }
 
@@ -368,6 +373,8 @@ constexpr std::array all_sale_fields{
                &SaleWriter::time_or_null>("ends_at"),
     resettable<&Announcement::goal_units, &EditSale::goal_units, read_positive_units,
                &SaleWriter::units_or_null>("goal"),
+    resettable<&SaleDetails::shows_total, &EditSale::shows_total, &Field::flag,
+               &SaleWriter::flag_if_set>("show_total"),
     SaleField{"has_description", write_has_description},
     not_in_lists(
         resettable<&Announcement::description, &EditSale::description,

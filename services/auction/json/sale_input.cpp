@@ -76,7 +76,8 @@ CorrectAuction read_correction(const json& object) {
             fields.allow_only({"kind", "reason", "bidder", "all"});
             break;
         case CorrectionKind::award:
-            fields.allow_only({"kind", "reason", "bidder", "price", "force", "compete"});
+            fields.allow_only(
+                {"kind", "reason", "bidder", "price", "force", "compete", "sell_twice"});
             break;
         case CorrectionKind::void_result: fields.allow_only({"kind", "reason"}); break;
         case CorrectionKind::amend:

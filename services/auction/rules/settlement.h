@@ -37,6 +37,9 @@ struct Settlement {
     std::int64_t collected_us = 0;
     std::vector<LotOffer> offers = {};   // at most one for each bidder
     std::uint32_t overruled_offers = 0;  // the first ones, which were made before a correction
+    // The marks are in no event and no journal, so they withdraw no offer either.
+    bool has_private_marks = false;
+    std::vector<std::uint64_t> relisted_as = {};  // the lots that sell the object again
 
     bool is_marked() const { return paid_us != 0 || collected_us != 0; }
     // The offer by which its bidder has become the winner. Null: the result of the auction counts,
@@ -58,8 +61,8 @@ struct Settlement {
     LotOffer* open_offer(std::int64_t now_us) {
         return offers.empty() || !offers.back().is_open(now_us) ? nullptr : &offers.back();
     }
-    // Changes the given marks; returns false when they are so already. A payment or collection
-    // withdraws the open offer.
+    // Changes the given marks; returns false when they are so already. A public payment or
+    // collection withdraws the open offer.
     bool mark(std::optional<bool> paid, std::optional<bool> collected, std::int64_t now_us) {
         const auto set = [now_us](std::int64_t& time_us, std::optional<bool> wanted) {
             if (!wanted || *wanted == (time_us != 0)) return false;
@@ -69,7 +72,7 @@ struct Settlement {
         const bool is_payment = set(paid_us, paid);
         const bool is_collection = set(collected_us, collected);
         const bool is_taken = (is_payment && paid_us != 0) || (is_collection && collected_us != 0);
-        if (is_taken && open_offer(now_us) != nullptr) offers.pop_back();
+        if (is_taken && !has_private_marks && open_offer(now_us) != nullptr) offers.pop_back();
         return is_payment || is_collection;
     }
     bool operator==(const Settlement&) const = default;

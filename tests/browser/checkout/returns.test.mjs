@@ -364,3 +364,82 @@ testOnce('a refund proposes the tickets also if their seats arrive late', { time
   await expectValue(cleo.part('dialog [name="quantity"]'), '2');
   await expectValue(cleo.part('dialog [name="amount"]'), '200.00');
 });
+
+test('a lot is sold again with its reserve, and twice only on purpose', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { texts, operator } = room;
+  const bidder = `#${(await room.seat('Ann Lee', '71')).number}`;
+  const { auction: { id } } = await operator.request('POST', '/api/auctions',
+    { sale_id: room.sale.id, name: 'Barometer', starting_bid: 50, reserve: 400 });
+  await operator.request('POST', `/api/auctions/${id}/bid`, { bidder, amount: 200 });
+  await operator.request('POST', `/api/auctions/${id}/close`, {});
+  const otto = await room.visit('Otto', 'operator', `#/auctions/${id}`);
+  const link = (name) => otto.page.getByRole('link', { name });
+  await link(texts.selling.again).click();
+  await expectValue(otto.part('[name="reserve"]'), '400.00');
+  await otto.inspect('sell-again');
+  await otto.press(texts.selling.create);
+  await link(texts.selling.openLot).waitFor();
+
+  await otto.go(`#/auctions/${id}`);
+  await otto.press(texts.correcting.award);
+  await otto.fill({ bidder: '71', price: '200' });
+  await otto.press(texts.correcting.awardIt, otto.dialog);
+  await expectText(otto.dialog.last(), /two buyers can win it/);
+  await otto.inspect('sell-twice');
+  await otto.press(texts.shell.cancel, otto.dialog.last());
+  await otto.press(texts.shell.cancel, otto.dialog);
+  const { auction: old } = await operator.request('GET', `/api/auctions/${id}`);
+  const [again] = old.settlement.relisted_as;
+  assert.equal(old.outcome, 'UNSOLD');
+  assert.deepEqual(await operator.request('GET', `/api/auctions/${again}/reserve`), { reserve: 400 });
+  await link(texts.selling.relisted).click();
+  await otto.page.waitForURL(new RegExp(again));
+});
+
+test('an offer shows what the winner has paid', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { texts, operator } = room;
+  const [ann, bob] = [await room.seat('Ann Lee', '71'), await room.seat('Bob Ray', '72')];
+  const { auction: { id } } = await operator.request('POST', '/api/auctions',
+    { sale_id: room.sale.id, name: 'Barometer', starting_bid: 50 });
+  for (const [{ number }, amount] of [[ann, 60], [bob, 170]]) {
+    await operator.request('POST', `/api/auctions/${id}/bid`, { bidder: `#${number}`, amount });
+  }
+  await operator.request('POST', `/api/auctions/${id}/close`, {});
+  await room.api('POST', `invoices/${bob.number}/payments`, { amount: 160, method: 'cash' });
+  const otto = await room.visit('Otto', 'operator',
+    `#/operators/sales/${room.sale.id}/checkout?show=offers`);
+  await otto.page.getByRole('button', { name: /^Offer to Ann/ }).click();
+  await otto.shows('dialog', texts.settlement.offerHint, 'has already paid €160.00');
+  await otto.inspect('part-paid');
+});
+
+test('a link opens an unlisted sale, and a rehearsal leaves no trace', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { texts, operator } = room;
+  const ann = await room.seat('Ann Lee', '71');
+  const { sale } = await operator.request('POST', '/api/sales',
+    { name: 'Trial', currency: 'EUR', rehearsal: true, listed: false });
+  const { auction: { id } } = await operator.request('POST', '/api/auctions',
+    { sale_id: sale.id, name: 'Dummy', starting_bid: 5 });
+  await operator.request('POST', `/api/sales/${sale.id}/open`, {});
+  await operator.request('POST', `/api/auctions/${id}/bid`, { bidder: `#${ann.number}`, amount: 9 });
+  await operator.request('POST', `/api/auctions/${id}/close`, {});
+  const visitor = await room.visit('Vera', 'bidder', `#/sales/${sale.id}`);
+  await visitor.shows('#main', 'Trial', 'Dummy');
+  await visitor.go('#/history');
+  await visitor.shows('.history-table', 'Dummy');
+
+  const otto = await room.visit('Otto', 'operator',
+    `#/operators/checkout?sale=${sale.id}&party=%23${ann.number}`);
+  await otto.chooseMore(texts.invoice.address);
+  await otto.fill({ address: '9 Pretend Street' });
+  await otto.confirm(texts.account.save);
+  const addressIn = async (saleId) => (
+    await operator.request('GET', `/api/sales/${saleId}/invoices/${ann.number}`)).invoice.address;
+  assert.deepEqual([await addressIn(sale.id), await addressIn(room.sale.id)],
+    ['9 Pretend Street', null]);
+  await operator.request('DELETE', `/api/sales/${sale.id}`);
+  await expectCount(visitor.part(`.history-table a[href$="${id}"]`), 0);
+});

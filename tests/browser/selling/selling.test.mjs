@@ -225,6 +225,7 @@ scenario('a lot that has ended can be sold again with its texts and rules',
       [again.description, again.category, again.starting_bid, again.currency, again.retractions],
       ['Berlin, 1930', 'Maps', 60, 'EUR', true]);
     assert.deepEqual(again.increments, [{ below: 100, step: 5 }, { step: 10 }]);
+    assert.equal(again.relists, id);
   });
 
 scenario('bulk bids have a preview and a result for each line', async (dashboard, gavel) => {

@@ -301,6 +301,7 @@ class Rehearsal {
         if (key == of_lot + "buy_now") return with(named);
         if (key == of_lot + "retract") return with(others, 409);  // the rules allow none
         if (key == of_lot + "offer") return with(others, 409);    // the auction is open
+        if (key == of_lot + "relist") return with({{"name", "Lamp"}, {"starting_bid", 5}}, 409);
         if (key.starts_with(of_lot + "offer/")) return with(named, 409);
         if (key == "GET /api/auctions/<auction_id>/proof") {
             done("POST", "/api/auctions/" + lot_id + "/close", nothing);

@@ -98,7 +98,9 @@ void Operator::settle_lots() {
                 if (lot.contains("next_offer") && world_.queue().happens(0.1)) {
                     const json bidder{{"bidder", lot["next_offer"]["bidder"]}};
                     const bool accepts = world_.queue().happens(0.8);
-                    write(offers, bidder, [this, offers, bidder, accepts] {
+                    json offer = bidder;
+                    offer["force"] = world_.queue().happens(0.7);
+                    write(offers, offer, [this, offers, bidder, accepts] {
                         write(offers + (accepts ? "/accept" : "/decline"), bidder);
                     });
                 } else if (world_.queue().happens(0.02)) {

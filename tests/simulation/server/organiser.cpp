@@ -100,7 +100,8 @@ void Organiser::change_lot() {
     const std::string id = lots_[static_cast<std::size_t>(queue.random(std::ssize(lots_)))];
     const std::string bidder = "p" + std::to_string(queue.random(2));
     const std::size_t amount = writer_.writes() + 5;
-    const std::int64_t choice = queue.random(18);
+    const std::int64_t choice = queue.random(19);
+    if (choice == 18) return relist_lot(id);
     if (choice == 17) {
         return writer_.write("PATCH", "/auctions/" + id,
                              {{"buy_now_price", first_buy_now_price + amount}});
@@ -138,12 +139,28 @@ void Organiser::buy_lot(const std::string& id, const std::string& bidder) {
 void Organiser::copy_lot(const std::string& id, const std::string& bidder) {
     const bool offers = world_.queue().happens(0.5);
     writer_.write("POST", "/auctions/" + id + "/copies",
-                  {{"bidder", bidder}, {"price", 7}, {"offer", offers}},
+                  {{"bidder", bidder},
+                   {"price", 7},
+                   {"offer", offers},
+                   {"force", world_.queue().happens(0.7)}},
                   [this, offers](const json& answer) {
                       ++world_.statistics().workload["copies of lots"];
                       ++lot_counts_[sales_.back()];
                       if (!offers) ++corrections_[answer["auction"]["id"]];  // its award
                   });
+}
+
+void Organiser::relist_lot(const std::string& id) {
+    const json lot{{"sale_id", sales_.back()},
+                   {"name", "lot " + std::to_string(writer_.writes())},
+                   {"starting_bid", 5},
+                   {"retractions", true},
+                   {"sell_twice", world_.queue().happens(0.3)}};
+    writer_.write("POST", "/auctions/" + id + "/relist", lot, [this](const json& answer) {
+        ++world_.statistics().workload["relisted lots"];
+        lots_.push_back(answer["auction"]["id"]);
+        ++lot_counts_[sales_.back()];
+    });
 }
 
 void Organiser::check() const {

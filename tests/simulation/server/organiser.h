@@ -31,6 +31,7 @@ class Organiser {
     void change_sale();
     void change_lot();
     void buy_lot(const std::string& id, const std::string& bidder);
+    void relist_lot(const std::string& id);
     void copy_lot(const std::string& id, const std::string& bidder);
     void check_keys() const;
     void check_lot(const nlohmann::json& lot) const;

@@ -240,7 +240,7 @@ class Persons(Calls):
             unsold = self.open_lot(sale, reserve=50)
             self.ask("POST", f"/auctions/{unsold}/bid", {"bidder": as_bob, "amount": 5})
             self.ask("POST", f"/auctions/{unsold}/close")
-            self.ask("POST", f"/auctions/{unsold}/offer", {"bidder": as_bob})
+            self.ask("POST", f"/auctions/{unsold}/offer", {"bidder": as_bob, "force": True})
             self.ask("POST", f"/auctions/{unsold}/offer/{answer}", {"bidder": as_bob})
         self.correct(unsold, "award", bidder=as_ann, price=60, force=True)
         live = f"/auctions/{self.open_lot(sale, live=True)}/live"

@@ -315,6 +315,10 @@ class Walk(SystemTest):
         self.walk("POST", offer + "/accept", 409, {}, **sold)
         self.walk("POST", offer, 200, {"bidder": "bob", "seconds": 60}, **one)
         self.walk("POST", offer + "/decline", 200, {"bidder": "bob"}, **one)
+        again = {"name": "Lamp", "starting_bid": 5}
+        self.walk("POST", "/api/auctions/{auction_id}/relist", 409, again, **sold)
+        self.walk("POST", "/api/auctions/{auction_id}/relist", 201, {**again, "sell_twice": True},
+                  **sold)
         marks = {"auctions": [sold["auction_id"]], "paid": True, "collected": True}
         self.walk("POST", settlement, 200, marks)
         self.walk("POST", settlement, 400, {})

@@ -138,7 +138,7 @@ class Evening(ItemsTest, MachinesTest):
             self.attempt(path + "/payments", {**cash, "amount": amount, **donation})
 
     def check_raised(self, bills: list[dict], report: dict) -> None:
-        raised = self.ask("GET", self.path, headers={})["sale"]["raised"]
+        raised = self.ask("GET", self.path)["sale"]["raised"]
         expected: Counter = sum(map(raised_on, bills), Counter())
         rounding = CENT * sum(len(bill["lines"]) for bill in bills)
         for part in ("lots", "gifts", "tickets"):
@@ -146,10 +146,12 @@ class Evening(ItemsTest, MachinesTest):
         self.assertEqual(sum(map(exact, raised.values())), 2 * exact(raised["total"]))
         self.assert_has(report["raised"], **raised, unbilled=0)
         self.assertEqual(self.ask("GET", "/sales")["sales"][0]["raised"], raised)
+        self.ask("PATCH", self.path, {"show_total": True})
+        public = {"total": raised["total"]}
         with StreamReader(self.gavel.ports["gateway"],
                           f"/api/updates/stream?lots=&sale_id={self.gala}") as projector:
             projector.wait(lambda events: any(
-                event.type == "totals" and event.json.get("raised") == raised for event in events),
+                event.type == "totals" and event.json.get("raised") == public for event in events),
                 10, f"the stream has {raised}")
 
     def check_balances(self, bills: list[dict], report: dict) -> None:

@@ -8,9 +8,6 @@ from harness.gala import GalaTest
 from harness.invoices import invoice_path, statement_path
 from harness.program import main
 
-BELOW = "the price is below the lot's reserve"
-MAY_BE_BELOW = "the price may be below the lot's reserve"
-
 
 class Copies(GalaTest):
     def original(self, **fields):
@@ -82,21 +79,23 @@ class Copies(GalaTest):
         self.assertEqual(self.ask("GET", f"/sales/{self.gala}")["sale"]["lot_count"], 3)
         self.copy(lot, self.bob, force=True)
 
-    def test_each_way_to_sell_below_the_reserve_warns(self) -> None:
+    def test_each_way_to_sell_below_the_reserve_needs_force(self) -> None:
         lot = self.original(seller=self.cy.name, reserve=70)
-        sold = self.copy(lot, self.bob)["auction"]["id"]
-        declined = self.copy(lot, self.bob, offer=True)["auction"]["id"]
+        sold = self.copy(lot, self.bob, force=True)["auction"]["id"]
+        declined = self.copy(lot, self.bob, offer=True, force=True)["auction"]["id"]
         self.ask("POST", f"/auctions/{declined}/offer/decline", {}, 200, self.bob.headers)
-        award = {"kind": "award", "reason": "other", "force": True}
-        for path, fields, expected in (
-                (f"{lot}/copies", {}, BELOW), (f"{lot}/copies", {"offer": True}, BELOW),
-                (f"{lot}/copies", {"price": 70}, None), (f"{sold}/copies", {"price": 69}, BELOW),
-                (f"{declined}/offer", {"price": 69}, BELOW), (f"{lot}/offer", {}, BELOW),
-                (f"{sold}/corrections", {**award, "price": 69}, BELOW),
-                (f"{lot}/corrections", {**award, "price": 69}, BELOW),
-                (f"{lot}/corrections", {**award, "price": 70}, None)):
+        award = {"kind": "award", "reason": "other"}
+        for path, fields in (
+                (f"{lot}/copies", {}), (f"{lot}/copies", {"offer": True}),
+                (f"{sold}/copies", {"price": 69}), (f"{declined}/offer", {"price": 69}),
+                (f"{lot}/offer", {}), (f"{sold}/corrections", {**award, "price": 69})):
             body = {"bidder": self.bob.name, **fields}
-            self.assertEqual(self.warning("POST", "/auctions/" + path, body), expected, path)
+            self.assert_has(self.ask("POST", "/auctions/" + path, body, 409),
+                            code="reserve_not_met")
+            self.assertIsNone(self.warning("POST", "/auctions/" + path, {**body, "force": True}))
+        self.ask("POST", f"/auctions/{lot}/copies", {"bidder": self.bob.name, "price": 70}, 201)
+        verified(self.proof(lot))
+        verified(self.proof(declined))
         self.assertEqual(self.ask("GET", f"/auctions/{sold}/reserve_warning?price=69.5"),
                          {"warning": "below_reserve", "reserve": 70})
         verified(self.proof(sold))
@@ -106,16 +105,15 @@ class Copies(GalaTest):
         self.bid(live, self.ann, 60)
         sequence = self.act(live, "sell", force=True)["auction"]["live"]["sequence"]
         act = {"act": "pass_out", "bidder": self.bob.name, "sequence": sequence}
-        self.assertEqual(self.warning("POST", f"/auctions/{live}/live", act), BELOW)
+        self.assert_has(self.ask("POST", f"/auctions/{live}/live", act, 409),
+                        code="reserve_not_met")
+        self.assertIsNone(self.warning("POST", f"/auctions/{live}/live", {**act, "force": True}))
 
     def test_a_clerk_cannot_find_the_reserve_by_trying_prices(self) -> None:
         lot = self.original(reserve=70)
         running = self.open_lot(self.gala, reserve=70)
         for price, warns in (69, True), (70, True), (79, True), (80, False):
-            self.assertEqual(
-                self.warning("POST", f"/auctions/{lot}/copies",
-                             {"bidder": self.bob.name, "price": price}, self.clerk.headers),
-                MAY_BE_BELOW if warns else None)
+            self.copy(lot, self.bob, 409 if warns else 201, price=price)
             for asked, is_unknown in (lot, warns), (running, True):
                 path = f"/auctions/{asked}/reserve_warning?price={price}"
                 self.assertEqual(self.ask("GET", path, headers=self.clerk.headers),

@@ -33,7 +33,7 @@ class Orders(ItemsTest):
     def test_an_order_gets_all_units_or_none_and_a_voided_one_returns_them(self) -> None:
         seats = self.item(price=40, stock=5, max_per_buyer=3, tax_percent=10)
         placed = self.order(seats, self.ann, quantity=3)
-        self.assert_has(placed["item"], count=3, total=120, left=2, givers=[])
+        self.assert_has(placed["item"], count=3, total=None, left=2, givers=[])
         self.assert_has(self.order(seats, self.bob, 409, quantity=3), code="sold_out")
         self.assert_has(self.order(seats, self.ann, 409), code="over_limit")
         self.assert_has(self.order(seats, self.bob, 409, amount=35), code="price_changed")
@@ -58,7 +58,8 @@ class Orders(ItemsTest):
         self.assert_has(self.order(appeal, self.ann, 409, amount=51), code="over_limit")
         self.assert_has(self.order(appeal, bidder=self.ann.name, amount=51), warning="over_limit")
         self.ask("DELETE", self.anns + "/lines/1")
-        self.assert_has(self.order(appeal, self.ann, amount=299)["item"], count=2, total=350)
+        self.order(appeal, self.ann, amount=299)
+        self.assert_has(self.ask("GET", appeal)["item"], count=2, total=350)
         self.ask("POST", f"/sales/{self.gala}/close")
         self.assert_has(self.order(appeal, self.bob, 409, amount=5), code="sale_state")
         self.assert_has(self.order(appeal, bidder=self.bob.name, amount=5), warning=None)
@@ -136,7 +137,7 @@ class Orders(ItemsTest):
 
     def test_an_order_needs_no_accepted_terms(self) -> None:
         self.ask("PATCH", f"/sales/{self.gala}", {"terms": "The highest bidder buys."})
-        self.assert_has(self.order(self.item(), self.ann, amount=5)["item"], total=5)
+        self.assert_has(self.order(self.item(), self.ann, amount=5)["order"], amount=5)
 
     def test_a_receipt_has_the_day_of_the_payment_that_has_settled_its_invoice(self) -> None:
         def on_day(days: int) -> str:

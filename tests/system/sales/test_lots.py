@@ -190,7 +190,7 @@ class Settlement(SystemTest):
         self.assertNotIn("bidder", unsold)
         self.assertEqual(unsold["lots"][0]["next_offer"], {"bidder": ann.name, "price": 70})
         self.write(gavel, "/api/settlement", marks, desk.headers, 409)
-        self.write(gavel, offer, {"bidder": ann.name}, desk.headers)
+        self.write(gavel, offer, {"bidder": ann.name, "force": True}, desk.headers)
         self.write(gavel, offer + "/accept", {}, bob.headers, 409)
         self.write(gavel, offer + "/accept", {"bidder": ann.name}, bob.headers, 403)
         change(gavel, ann, limit=69)

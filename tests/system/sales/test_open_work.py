@@ -57,7 +57,8 @@ class OpenWork(GalaTest):
         self.assertEqual(self.offers(), {})
         self.ask("POST", f"/sales/{self.gala}/end_timed_lots")
         self.assertEqual((self.offers(), self.offers(self.bob)), ({"below_reserve": (1, 60)}, {}))
-        self.ask("POST", f"/auctions/{lot}/offer", {"bidder": self.ann.name, "price": 80})
+        self.ask("POST", f"/auctions/{lot}/offer",
+                 {"bidder": self.ann.name, "price": 80, "force": True})
         self.assertEqual(self.offers(self.ann), {"open_offer": (1, 80)})
         self.assert_has(self.entries()[0]["offers"][0], auction_id=lot, bidder="#1", amount=80)
         self.ask("POST", f"/auctions/{lot}/offer/decline", {}, 200, self.ann.headers)

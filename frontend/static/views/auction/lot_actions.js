@@ -16,12 +16,14 @@ export class LotActions {
   #isLoading = false;
   #edit = element('a', { className: 'button button-quiet', textContent: texts.selling.edit });
   #again = element('a', { className: 'button button-quiet', textContent: texts.selling.again });
+  #relisted = element('a', { className: 'button', textContent: texts.selling.relisted });
 
   // model: with the identity.
   constructor(model) {
     this.#model = model;
     this.#identity = model.identity;
-    this.root = element('div', { className: 'lot-actions' }, this.#edit, this.#again);
+    this.root = element('div', { className: 'lot-actions' },
+      this.#relisted, this.#edit, this.#again);
   }
 
   draw(auction) {
@@ -38,7 +40,11 @@ export class LotActions {
       ? hashOf(['operators', 'sales', auction.sale_id, 'lots'], { lot: auction.id })
       : hashOf(['sell'], { edit: auction.id });
     this.#again.href = hashOf(['sell'], { again: auction.id });
-    this.root.hidden = this.#edit.hidden && this.#again.hidden && !corrects;
+    const { relistedAs } = auction;
+    this.#relisted.hidden = relistedAs === null || this.#model.store.isDiscarded(relistedAs);
+    if (relistedAs !== null) this.#relisted.href = hashOf(['auctions', relistedAs]);
+    this.root.hidden = this.#edit.hidden && this.#again.hidden && this.#relisted.hidden
+      && !corrects;
   }
 
   // After a failure the next draw tries again.

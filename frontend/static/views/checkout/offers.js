@@ -4,7 +4,7 @@ import { Loader } from '../../connection/loader.js';
 import { readSettlement } from '../../connection/reads.js';
 import { changeAuction } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
-import { formatWhole } from '../../format/locale.js';
+import { formatMoney, formatWhole } from '../../format/locale.js';
 import { INVOICES_POLL_MS } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { button } from '../../parts/button.js';
@@ -16,7 +16,8 @@ import { dataText, Table } from '../../parts/table.js';
 import { displayName, NAME_PENDING } from '../../state/account_names.js';
 import { isPaid } from '../../state/settlement.js';
 import { texts } from '../../texts/staff_texts.js';
-import { confirmPrice } from '../corrections/reserve_question.js';
+import { withPriceDecided } from '../corrections/reserve_question.js';
+import { withTwiceDecided } from '../corrections/twice_question.js';
 import { titleOf } from '../settlement/statement.js';
 
 /** @typedef {{bidder: string, lots: Api.SettledLot[]}} Winner bidder '': the unsold lots */
@@ -98,15 +99,18 @@ export function offerOf(lot, winner, { identity, store }, onChange) {
     const field = new AmountField(texts.settlement.price, {
       name: 'price', value: formatForField(next.price, currency),
     }, units > 1 ? texts.settlement.perUnit({ units: formatWhole(units) }) : '');
+    const paid = lot.part_paid === undefined ? [] : [texts.settlement.partPaid(
+      { name: nameOf(winner), amount: formatMoney(lot.part_paid, currency) })];
     return askAndSend({
       title: texts.settlement.offerTitle({ name }), action: texts.settlement.offer,
-      content: [titleOf(lot, store), resultOf(lot, winner), texts.settlement.offerHint, field.root],
+      content: [titleOf(lot, store), resultOf(lot, winner), ...paid, texts.settlement.offerHint,
+        field.root],
       read: () => field.read({ currency }) ?? null,
-      send: async (price, onRetry, status) => {
-        if (!await confirmPrice(lot.auction_id, price, currency, status)) return null;
-        return changeAuction(lot.auction_id, 'offer', {
-          bidder: next.bidder, price: price === next.price ? undefined : price,
-        }, onRetry);
+      send: (price, onRetry) => {
+        const { auction_id: id } = lot;
+        const fields = { bidder: next.bidder, price: price === next.price ? undefined : price };
+        return withTwiceDecided((twice) => withPriceDecided({ id, price, currency },
+          (forced) => changeAuction(id, 'offer', { ...fields, ...twice, ...forced }, onRetry)));
       },
     }).then(onChange);
   }, 'link-button');

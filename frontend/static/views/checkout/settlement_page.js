@@ -49,9 +49,7 @@ export class SettlementPage {
   #winners = [];
   #loader = new Loader(() => readSettlement(null), {
     onData: (winners) => this.#take(winners),
-    // Payments and marks in a sale are private, and have no events.
-    pauseMs: (winners) => (
-      winners?.some(({ lots }) => lots.some((lot) => lot.sale_id)) ? INVOICES_POLL_MS : null),
+    pauseMs: INVOICES_POLL_MS, // private payments and marks have no events
   });
 
   constructor(model) {

@@ -5,6 +5,7 @@ import { isRefusal } from '../../connection/requests.js';
 import { correct } from '../../connection/staff_requests.js';
 import { confirm } from '../../parts/confirmation.js';
 import { texts } from '../../texts/staff_texts.js';
+import { withTwiceDecided } from './twice_question.js';
 
 /** @type {Api.ErrorCode[]} */
 const NEED_FORCE = ['below_price', 'reserve_not_met', 'over_limit'];
@@ -17,8 +18,20 @@ const NEED_FORCE = ['below_price', 'reserve_not_met', 'over_limit'];
  * @param {{bidder: string, price: number, reason: Api.CorrectionReason}} fields
  * @param {() => void} onRetry
  * @param {string | null} [tag] as for correct()
+ * @returns {Promise<import('../../connection/staff_requests.js').Tagged | null>}
  */
-export async function award(id, fields, onRetry, tag = null) {
+export function award(id, fields, onRetry, tag = null) {
+  return withTwiceDecided((twice) => (
+    awardWithPriceDecided(id, { ...fields, ...twice }, onRetry, tag)));
+}
+
+/**
+ * @param {string} id
+ * @param {Parameters<typeof award>[1] & {sell_twice?: boolean}} fields
+ * @param {() => void} onRetry
+ * @param {string | null} tag
+ */
+async function awardWithPriceDecided(id, fields, onRetry, tag) {
   const sheet = fields.reason === 'paper_bid' ? { ...fields, compete: true } : fields;
   try {
     return await correct(id, { kind: 'award', ...sheet }, onRetry, tag);

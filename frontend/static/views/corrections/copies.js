@@ -3,14 +3,13 @@
 
 import { findBidder, readSamePerson } from '../../connection/paddles.js';
 import { readTaggedAuction } from '../../connection/reads.js';
-import { isRefusal } from '../../connection/requests.js';
 import { explained } from '../../connection/staff_requests.js';
 import { auctionPath, write } from '../../connection/writes.js';
 import { formatMoney } from '../../format/locale.js';
 import { COPY_BIDDERS_SHOWN } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { submitButton } from '../../parts/button.js';
-import { confirm, dialogOf, opened } from '../../parts/confirmation.js';
+import { dialogOf, opened } from '../../parts/confirmation.js';
 import { button, textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -23,7 +22,7 @@ import { isCopyOf } from '../../state/copies.js';
 import { ROOM } from '../../state/live.js';
 import { texts } from '../../texts/staff_texts.js';
 import { bestBids } from './award.js';
-import { confirmPrice } from './reserve_question.js';
+import { withPriceDecided } from './reserve_question.js';
 
 /** @typedef {{bidder: string, amount: number}} Buyer */
 
@@ -146,10 +145,12 @@ export class CopiesDialog {
     if (this.#status.busy) return;
     this.#status.follow(async (onRetry) => {
       const bidder = await findBuyer();
-      if (!await confirmPrice(this.#lot.id, price, this.#lot.currency, this.#status)) return '';
-      const copy = await sendCopy(this.#lot.id, { bidder, price, offer }, onRetry);
-      if (copy === null) return '';
-      const number = copy.lot_number ?? '';
+      const { id, currency } = this.#lot;
+      /** @type {{answer: Api.OneAuction} | null} */
+      const sent = await withPriceDecided({ id, price, currency }, (forced) => explained(
+        write('POST', `${auctionPath(id)}/copies`, { bidder, price, offer, ...forced }, onRetry)));
+      if (sent === null) return '';
+      const number = sent.answer.auction.lot_number ?? '';
       const note = offer ? texts.copies.offered({ number }) : texts.copies.sold({ number });
       this.#done.set(bidder, note);
       this.#other.control.value = '';
@@ -157,27 +158,5 @@ export class CopiesDialog {
       return `${displayName(bidder, this.#lot.sale_id)}: ${note}, ${
         formatMoney(price, this.#lot.currency)}`;
     }, (words) => words);
-  }
-}
-
-/**
- * Resolves with null if the price exceeds the buyer's limit, and the user does not insist.
- * @param {string} id
- * @param {Api.NewCopy} fields
- * @param {OnRetry} onRetry
- * @returns {Promise<Api.Auction | null>}
- */
-async function sendCopy(id, fields, onRetry) {
-  try {
-    /** @type {{answer: Api.OneAuction}} */
-    const { answer } = await explained(write('POST', `${auctionPath(id)}/copies`, fields, onRetry));
-    return answer.auction;
-  } catch (error) {
-    if (!isRefusal(error, 'over_limit') || fields.force) throw error;
-    const insists = await confirm({
-      title: texts.correcting.forceTitle, action: texts.copies.sell, danger: true,
-      body: texts.copies.overLimit,
-    });
-    return insists ? sendCopy(id, { ...fields, force: true }, onRetry) : null;
   }
 }

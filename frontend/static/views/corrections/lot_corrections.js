@@ -17,7 +17,7 @@ import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { showError, showStatus, statusLine } from '../../parts/form_status.js';
 import { displayName } from '../../state/account_names.js';
-import { hasBids, isOpen, isSold, readAuction } from '../../state/auction.js';
+import { hasBids, isOpen, isSold, readAuction, winnerOf } from '../../state/auction.js';
 import { isScheduled, isSealed } from '../../state/rules.js';
 import { isCollected, isPaid } from '../../state/settlement.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -128,8 +128,9 @@ export class LotCorrections {
  * @returns {string[]} the lot, and what a new result replaces
  */
 function replaced(lot, raw) {
-  const isMarked = isPaid(raw) || isCollected(raw);
-  return isMarked ? [lotWords(lot), texts.correcting.marksGo] : [lotWords(lot)];
+  if (isPaid(raw) || isCollected(raw)) return [lotWords(lot), texts.correcting.marksGo];
+  const mayHavePrivateMarks = !lot.sale_id && winnerOf(lot).startsWith('#');
+  return mayHavePrivateMarks ? [lotWords(lot), texts.correcting.privateMarksGo] : [lotWords(lot)];
 }
 
 /**

@@ -1,30 +1,46 @@
-// Asks the desk before it sells or offers an ended lot, or a copy of it, below the reserve.
+// Asks the desk when the server refuses to sell or offer a lot, or a copy of it, below the reserve.
 
-import { read } from '../../connection/requests.js';
+import { isRefusal, read } from '../../connection/requests.js';
 import { auctionPath } from '../../connection/writes.js';
 import { formatMoney } from '../../format/locale.js';
 import { confirm } from '../../parts/confirmation.js';
 import { texts } from '../../texts/staff_texts.js';
 
 /**
- * Resolves with true if the price is high enough, or the user insists. Throws a RequestError.
- * @param {string} id of the lot
+ * Sends a request, and repeats it with `force` if the user insists. Otherwise it resolves with null.
+ * Since `force` overrides both the reserve and the buyer's limit, the question names both.
+ * @template Result
+ * @param {{id: string, price: number, currency: string | null}} sold
+ * @param {(decided: {force?: boolean}) => Promise<Result | null>} send
+ * @returns {Promise<Result | null>}
+ */
+export async function withPriceDecided({ id, price, currency }, send) {
+  try {
+    return await send({});
+  } catch (error) {
+    if (!isRefusal(error, 'reserve_not_met', 'over_limit')) throw error;
+    const isOverLimit = error.code === 'over_limit';
+    const reasons = [isOverLimit && texts.copies.overLimit, await reserveWords(id, price, currency)];
+    const insists = await confirm({
+      title: isOverLimit ? texts.correcting.forceTitle : texts.copies.reserveTitle,
+      action: isOverLimit ? texts.copies.sell : texts.copies.usePrice,
+      body: reasons.filter(Boolean).join(' '), danger: true,
+    });
+    return insists ? send({ force: true }) : null;
+  }
+}
+
+/**
+ * '' if the price is high enough.
+ * @param {string} id
  * @param {number} price
  * @param {string | null} currency
- * @param {import('../../parts/form_status.js').FormStatus} status is blank during the question
  */
-export async function confirmPrice(id, price, currency, status) {
+async function reserveWords(id, price, currency) {
   /** @type {Api.ReserveWarning} */
-  const answer = await read(`${auctionPath(id)}/reserve_warning?price=${price}`);
-  if (!answer.warning) return true;
+  const { warning, reserve } = await read(`${auctionPath(id)}/reserve_warning?price=${price}`);
+  if (!warning) return '';
   const shown = formatMoney(price, currency);
-  const body = answer.reserve === undefined
-    ? texts.copies.mayBeBelowReserve({ price: shown })
-    : texts.copies.belowReserve({ price: shown, reserve: formatMoney(answer.reserve, currency) });
-  status.show('');
-  const insists = await confirm({
-    title: texts.copies.reserveTitle, action: texts.copies.usePrice, danger: true, body,
-  });
-  if (insists) status.show(texts.shell.sending, 'waiting');
-  return insists;
+  return reserve === undefined ? texts.copies.mayBeBelowReserve({ price: shown })
+    : texts.copies.belowReserve({ price: shown, reserve: formatMoney(reserve, currency) });
 }

@@ -130,13 +130,14 @@ export class ItemProgress {
    * @param {string} currency
    */
   draw(item, currency) {
-    const { price, total, goal, count } = item;
+    const { price, total = 0, goal, count } = item;
     const money = (/** @type {number} */ amount) => formatMoneyBriefly(amount, currency);
     const ofGoal = goal && texts.items.ofGoal({ amount: money(goal) });
     const withTax = price && item.tax_percent && texts.items.taxIncluded;
     const facts = isAppeal(item) ? [ofGoal, texts.items.gifts({ count })]
       : [withTax, ofGoal && `${money(total)} ${ofGoal}`];
-    setText(this.#sum, isAppeal(item) ? money(total) : priceWords(item, currency));
+    const raised = item.total === undefined ? '' : money(total);
+    setText(this.#sum, isAppeal(item) ? raised : priceWords(item, currency));
     setText(this.#facts, [...facts, stockWords(item)].filter(Boolean).join(' · '));
     this.#bar.hidden = goal === undefined;
     this.#bar.style.setProperty('--part', String(goal ? Math.min(1, total / goal) : 0));

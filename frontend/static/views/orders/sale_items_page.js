@@ -70,7 +70,7 @@ export class SaleItemsPage {
    * @param {Api.Item} item
    */
   #rowOf(sale, item) {
-    const { id, name, price, count, stock, total, goal, seats = 1 } = item;
+    const { id, name, price, count, stock, total = 0, goal, seats = 1 } = item;
     const money = (/** @type {number} */ amount) => formatMoney(amount, sale.currency);
     /** @type {(words: string, ask: () => Promise<unknown>) => HTMLElement} */
     const action = (words, ask) => button(words, () => this.#change(ask), 'link-button',

@@ -97,7 +97,7 @@ export class Figures {
    */
   #drawRaised(sale, raised) {
     const { currency, item_count: all = 0, appeal_count: appeals = 0 } = sale;
-    const parts = raised ? [raised.lots, raised.gifts, raised.tickets] : [0, 0, 0];
+    const parts = [raised?.lots ?? 0, raised?.gifts ?? 0, raised?.tickets ?? 0];
     const ofPrices = sale.ticket_count === all - appeals ? texts.overview.ofTickets
       : texts.overview.ofPrices;
     const words = [texts.overview.ofLots, texts.overview.ofGifts, ofPrices]

@@ -88,6 +88,7 @@ export class ScreenPage {
   open({ query }) {
     setAudience('room');
     this.#saleId = query.get('sale');
+    this.#model.sales.include(this.#saleId);
     this.#itemId = query.get('item');
     this.#showControls();
     this.#wakeLock.hold();

@@ -34,6 +34,7 @@ export const SALE_DECISIONS = {
   starts_at: { leftOut: 'The next event has another date.', exceptInRehearsal: true },
   ends_at: { leftOut: 'The next event has another date.', exceptInRehearsal: true },
   goal: COPIED,
+  show_total: COPIED,
   sponsors: COPIED,
   card_limit: COPIED,
   delivery: COPIED,

@@ -6,7 +6,9 @@ import { changeGuests, readGuests } from '../../connection/guests.js';
 import { readItems } from '../../connection/items.js';
 import { readLotsOf, readSale } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
-import { createLot, createSale, readReserve, saveItem } from '../../connection/staff_requests.js';
+import {
+  createLot, createSale, readReserve, relistLot, saveItem,
+} from '../../connection/staff_requests.js';
 import { daysAfter, localTimeOf } from '../../format/dates.js';
 import { formatWhole } from '../../format/locale.js';
 import { bytesOf, toHex } from '../../format/text.js';
@@ -111,7 +113,10 @@ export function askToCopy(model, source, isRehearsal) {
         status.show(texts.staff.copying(
           { number: formatWhole(i + 1), count: formatWhole(lots.length) }), 'waiting');
         try {
-          await createLot(await fieldsOf(lot, sale, entries.which), onRetry, `${key}-${lot.id}`);
+          const fields = await fieldsOf(lot, sale, entries.which);
+          // An unsold lot is the same object again, whereas next year's catalogue has new ones.
+          await (entries.which === 'unsold' ? relistLot(lot.id, fields, onRetry, `${key}-${lot.id}`)
+            : createLot(fields, onRetry, `${key}-${lot.id}`));
         } catch (error) {
           const isOfLot = error instanceof RequestError && !error.isTemporary
             && error.status !== TOO_OFTEN;

@@ -4,6 +4,7 @@ import { formatForField } from '../../format/amounts.js';
 import { bytesOf } from '../../format/text.js';
 import { DESCRIPTION_BYTES } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
+import { check } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -17,12 +18,14 @@ export class PageFields {
   #story = new Field(texts.announcing.story, element('textarea', { name: 'description', rows: 8 }),
     texts.announcing.storyHint);
   #goal = new AmountField(texts.orders.goal, { name: 'goal' }, texts.announcing.goalHint);
+  #showsTotal = check('show_total', texts.announcing.showTotal);
   #sponsors = new SponsorFields();
   #intro;
   #sponsorList = new SponsorList();
   #address = element('a', { className: 'data' });
   #reach = element('span');
-  nodes = [this.#cover.root, this.#story.root, this.#goal.root, this.#sponsors.root];
+  nodes = [this.#cover.root, this.#story.root, this.#goal.root, this.#showsTotal.root,
+    this.#sponsors.root];
 
   /** @param {Model['house']} house */
   constructor(house) {
@@ -38,6 +41,7 @@ export class PageFields {
     this.#cover.hash = sale.cover ?? null;
     this.#story.control.value = sale.description ?? '';
     this.#goal.control.value = sale.goal ? formatForField(sale.goal, sale.currency) : '';
+    this.#showsTotal.control.checked = sale.show_total === true;
     for (const field of [this.#story, this.#goal]) field.clear();
     this.#sponsors.sponsors = sale.sponsors ?? [];
     this.#address.href = new URL(`sales/${sale.id}`, document.baseURI).href;
@@ -52,6 +56,7 @@ export class PageFields {
     return {
       cover: this.#cover.hash, goal: this.#goal.peek({ currency }) || null,
       description: this.#story.value.trim(), sponsors: this.#sponsors.sponsors,
+      show_total: this.#showsTotal.control.checked,
     };
   }
 

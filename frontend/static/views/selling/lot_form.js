@@ -3,7 +3,7 @@
 
 import { readLeanAuction } from '../../connection/reads.js';
 import { assertRequestError } from '../../connection/requests.js';
-import { createLot, editLot, readReserve } from '../../connection/staff_requests.js';
+import { createLot, editLot, readReserve, relistLot } from '../../connection/staff_requests.js';
 import { formatForField } from '../../format/amounts.js';
 import { eveningAfter, localTimeOf, readLocalTime } from '../../format/dates.js';
 import { formatFullTime, formatMoney, formatRelative } from '../../format/locale.js';
@@ -22,6 +22,7 @@ import { countCategories } from '../../state/list_order.js';
 import { fieldsWhere } from '../../state/lot_fields.js';
 import { loadJson, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
+import { withTwiceDecided } from '../corrections/twice_question.js';
 import { FormGroups } from '../frame/form_groups.js';
 import { withFoundSeller } from '../guest_fields/consignors.js';
 import { CatalogueFields, catalogueValues } from './catalogue_fields.js';
@@ -38,7 +39,7 @@ const OF_ONE_LOT = fieldsWhere(({ kind, stays }) => kind !== 'rule' && !stays);
 export class LotForm {
   #model;
   #inList;
-  #purpose = null; // { kind: 'new', 'edit' or 'again', id }
+  #purpose = null; // { kind: 'new', 'edit' or 'again', id, isDone: the next lot is a new one }
   #isFilling = false; // true while the form changes its own values
   #isWaiting = false; // for images, before the lot can be sent
   #before = {}; // the values of the lot that is edited
@@ -146,7 +147,8 @@ export class LotForm {
     if (again !== null) Object.assign(purpose, { kind: 'again', id: again });
     if (edit !== null) Object.assign(purpose, { kind: 'edit', id: edit });
     const isSame = purpose.kind === this.#purpose?.kind && purpose.id === this.#purpose.id;
-    if (isSame && purpose.kind !== 'edit') return;
+    const isSoldAgain = isSame && purpose.kind === 'again' && this.#purpose.isDone;
+    if (isSame && purpose.kind !== 'edit' && !isSoldAgain) return;
     this.#purpose = purpose;
     const save = this.#inList ? texts.selling.saveAndNext : texts.selling.save;
     setText(this.#button, purpose.kind === 'edit' ? save : texts.selling.create);
@@ -167,15 +169,20 @@ export class LotForm {
     this.#status.show(texts.selling.loading, 'waiting');
     try {
       const raw = await readLeanAuction(purpose.id);
-      const reserve = purpose.kind === 'edit' ? await readReserve(purpose.id) : null;
+      const reserve = await readReserve(purpose.id);
       if (this.#purpose !== purpose) return;
       const { images = [], sale_id: id, currency } = raw;
       this.#editedSale = id === undefined ? null : { id, currency, defaults: {} };
       this.#before = {
         ...valuesOf({ ...raw, reserve }, purpose.kind), images: JSON.stringify(images),
       };
+      // Outside sales, the house's own lots have the operator who made them as their seller.
+      const isOwn = id === undefined && this.#model.identity.is(raw.seller);
+      if (purpose.kind === 'again' && isOwn) this.#before.seller = '';
       this.#fill(this.#before, images);
-      this.#status.show('');
+      const hasReserve = purpose.kind === 'again' && raw.reserve_met !== undefined;
+      if (hasReserve) this.#options.unfold();
+      this.#status.show(hasReserve && reserve === null ? texts.selling.oldReserveUnknown : '');
       this.#form.inert = false;
     } catch (error) {
       assertRequestError(error);
@@ -319,9 +326,19 @@ export class LotForm {
     const { images } = this.#images;
     this.#status.follow(async (onRetry) => {
       const sent = await withFoundSeller(this.#model.identity, fields, this.#sale?.id ?? null);
-      return isEdit ? this.#save(sent, images, onRetry)
-        : createLot(images.length > 0 ? { ...sent, images } : sent, onRetry);
-    }, ({ auction }) => (isEdit ? this.#saved(purpose) : this.#created(auction, fields.name)));
+      if (isEdit) return this.#save(sent, images, onRetry);
+      const lot = images.length > 0 ? { ...sent, images } : sent;
+      if (purpose.kind === 'new' || purpose.isDone) return createLot(lot, onRetry);
+      // The form has shown the old reserve and consignor, so an empty field means none.
+      const emptied = { reserve: null, ...this.#model.identity.isOperator && { seller: null } };
+      return withTwiceDecided((twice) => (
+        relistLot(purpose.id, { ...emptied, ...lot, ...twice }, onRetry)));
+    }, (answer) => {
+      if (answer === null) return '';
+      if (isEdit) return this.#saved(purpose);
+      purpose.isDone = true;
+      return this.#created(answer.auction, fields.name);
+    });
   }
 
   // Sends what has changed. The end of a lot can have seconds, which the form does not show.
@@ -419,14 +436,13 @@ function valuesOf(raw, kind) {
   const values = {
     name: raw.name, description: raw.description ?? '', category: raw.category ?? '',
     starting_bid: formatForField(raw.starting_bid, raw.currency ?? null),
-    ...catalogueValues(raw), ...ruleValues(raw),
+    ...catalogueValues(raw), ...ruleValues(raw), seller: raw.seller ?? '',
+    reserve: raw.reserve === null ? '' : formatForField(raw.reserve, raw.currency ?? null),
   };
   if (kind === 'edit') {
     values.closes_at = raw.closing_time === 0 ? '' : localTimeOf(raw.closing_time);
     values.lot_number = raw.lot_number ?? '';
     values.hammer_tax_percent = String(raw.hammer_tax_percent ?? '');
-    values.seller = raw.seller ?? '';
-    values.reserve = raw.reserve === null ? '' : formatForField(raw.reserve, raw.currency ?? null);
   }
   return values;
 }

@@ -159,6 +159,10 @@ export class RuleOptions {
     this.#saleCurrency = code;
   }
 
+  unfold() {
+    this.#details.open = true;
+  }
+
   refuseSeller(problem) {
     this.#shared.seller.showProblem(problem);
   }

@@ -11,10 +11,19 @@ import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/texts.js';
 
 /**
+ * The field that keeps an address within the rehearsal on whose bill it is entered.
+ * @param {{rehearsal?: boolean, sale_id: string}} paper
+ */
+export function rehearsalOf({ rehearsal, sale_id: id }) {
+  return rehearsal ? { sale_id: id } : {};
+}
+
+/**
  * @param {Party} party with an account
  * @param {boolean} isOwn
  */
-export function askForAddress({ account, name: known, address, tax_number: number }, isOwn) {
+export function askForAddress(party, isOwn) {
+  const { account, name: known, address, tax_number: number } = party;
   const name = new Field(isOwn ? texts.shell.yourName : texts.tickets.guestName,
     element('input', { name: 'name', maxLength: 255, autocomplete: isOwn ? 'name' : 'off' }));
   const needsName = () => !known && field.value.trim() !== '';
@@ -34,7 +43,7 @@ export function askForAddress({ account, name: known, address, tax_number: numbe
     send: async (fields, onRetry) => {
       const path = `api/accounts/${account}`;
       if (needsName()) await write('PATCH', path, { name: name.value.trim() }, onRetry);
-      return write('PUT', `${path}/address`, fields, onRetry);
+      return write('PUT', `${path}/address`, { ...fields, ...rehearsalOf(party) }, onRetry);
     },
   });
 }

@@ -10,6 +10,7 @@ import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/texts.js';
+import { rehearsalOf } from './address_dialog.js';
 import { lineWords } from './bill_tables.js';
 import { textBlock } from './papers.js';
 
@@ -128,7 +129,8 @@ function askToDeliver(invoice, isOwn) {
     },
     send: async (address, onRetry) => {
       if (address !== known) {
-        await write('PUT', `api/accounts/${account}/address`, { address }, onRetry);
+        await write('PUT', `api/accounts/${account}/address`,
+          { address, ...rehearsalOf(invoice) }, onRetry);
       }
       return choose(invoice, 'deliver', onRetry);
     },

@@ -4,6 +4,7 @@ import { Loader } from '../../connection/loader.js';
 import { readPurchases } from '../../connection/reads.js';
 import { changeAuction } from '../../connection/writes.js';
 import { formatFullTime } from '../../format/locale.js';
+import { INVOICES_POLL_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
@@ -12,6 +13,7 @@ import { followRequest, showStatus, statusLine } from '../../parts/form_status.j
 import { saleNameOf } from '../../parts/sale_words.js';
 import { isOpen } from '../../state/auction.js';
 import { amountDue, feesOf } from '../../state/fees.js';
+import { isCollected, isPaid } from '../../state/settlement.js';
 import { texts } from '../../texts/texts.js';
 import { BillBoxes } from './bill_box.js';
 import { OwnPapers } from './own_papers.js';
@@ -30,6 +32,9 @@ export class Purchases {
   #drawn = '';
   #loader = new Loader(() => this.#read(), {
     onData: (answer) => this.#take(answer), onChange: () => this.#onChange(),
+    // The marks of an account's lots are private, and have no events.
+    pauseMs: (answer) => (answer?.winners.some(({ lots }) => lots.some(awaitsMark))
+      ? INVOICES_POLL_MS : null),
   });
 
   constructor(model, onChange) {
@@ -62,7 +67,7 @@ export class Purchases {
     clearPapers();
   }
 
-  // Each win, each offer, and each mark outside a sale, is a change of an auction.
+  // Each win and each offer is a change of an auction.
   draw({ ids }) {
     const { store, standings } = this.#model;
     const lots = this.#answer?.winners.flatMap((winner) => winner.lots) ?? [];
@@ -120,7 +125,7 @@ export class Purchases {
     const { currency = null, auction_id: id } = lot;
     const { store, sales } = this.#model;
     const fees = feesOf(store.auction(id) ?? lot, sales);
-    const cost = costWords(amountDue(lot, price), fees, currency);
+    const cost = costWords(amountDue(lot, price), fees, currency, lot.cost);
     const due = dueWords(lot, price);
     const words = cost !== null && lot.units > 1 ? `${due} (${cost})` : cost ?? due;
     const isMeant = () => confirm({
@@ -151,4 +156,8 @@ export class Purchases {
     this.#papers.refresh();
     this.#loader.refresh();
   }
+}
+
+function awaitsMark(lot) {
+  return !lot.sale_id && !(isPaid(lot) && isCollected(lot));
 }

@@ -96,8 +96,8 @@ class ReceiptWriter {
     // name is missing, the holder's name is used.
     nlohmann::json addressee_of(const GiftReceipt& receipt) const {
         const Party named{receipt.bidder};
-        nlohmann::json addressee =
-            addressee_at(around_.person_behind(named), receipt.people_version);
+        nlohmann::json addressee = addressee_at(
+            person_in_sale(around_.person_behind(named), sale_.id), receipt.people_version);
         const AccountNumber holder = around_.merged_into(named);
         if (holder == 0 || !text_member(addressee, "name").empty()) return addressee;
         return addressee_at(around_.person_behind({name_of_account(holder)}),
@@ -205,7 +205,7 @@ void append_giver(std::string& out, const Sale& sale, const Party& buyer,
                   const InvoiceContext& context) {
     const AccountNumber holder = context.merged_into(buyer);
     const Party named{holder == 0 ? buyer.bidder : name_of_account(holder)};
-    const nlohmann::json person = context.person_behind(named);
+    const nlohmann::json person = person_in_sale(context.person_behind(named), sale.id);
     const Gifts gifts = gifts_of(sale, buyer);
     Units outright = 0;
     for (const GiftLine& line : gifts.lines) outright += line.is_for_goods() ? 0 : line.gift;

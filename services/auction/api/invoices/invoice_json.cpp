@@ -171,7 +171,7 @@ void add_delivery(SaleObject& invoice, const Sale& sale, const Party& buyer,
     if (state == DeliveryState::none) return;
     constexpr std::array methods = {"", "collect", "deliver"};
     const Delivery& delivery = buyer.delivery;
-    const nlohmann::json person = context.present_person(buyer);
+    const nlohmann::json person = person_in_sale(context.present_person(buyer), sale.id);
     SaleObject out(invoice.begin("delivery"), sale);
     out.text("state", to_string(state));
     out.text_or_null("method", methods.at(static_cast<std::size_t>(delivery.method)));
@@ -258,7 +258,7 @@ void add_sold_lots(SaleObject& out, const Sale& sale, const InvoiceContext& cont
 
 void append_invoice(std::string& out, const Sale& sale, const Party& buyer,
                     const InvoiceContext& context, Detail detail) {
-    const nlohmann::json person = context.person_behind(buyer);
+    const nlohmann::json person = person_in_sale(context.person_behind(buyer), sale.id);
     const Charges position = position_of(sale, buyer);
     SaleObject invoice(out, sale);
     add_head(invoice, sale, buyer, Side::buyer, person, context);
@@ -294,7 +294,7 @@ void append_invoice(std::string& out, const Sale& sale, const Party& buyer,
 
 void append_statement(std::string& out, const Sale& sale, const Party& consignor,
                       const InvoiceContext& context, Detail detail) {
-    const nlohmann::json person = context.person_behind(consignor);
+    const nlohmann::json person = person_in_sale(context.person_behind(consignor), sale.id);
     const Charges position = position_of(sale, consignor, Side::consignor);
     SaleObject statement(out, sale);
     add_head(statement, sale, consignor, Side::consignor, person, context);
@@ -328,7 +328,7 @@ void append_report(std::string& out, const Sale& sale, const InvoiceContext& con
         report.units(line_kinds.at(kind), sums.lines.at(kind));
     }
     append_items(report.begin("items"), sale,
-                 context.is_known() ? &context.book().accounts() : nullptr);
+                 context.is_known() ? &context.book().accounts() : nullptr, true);
     report.units("tax", sums.tax);
     report.units("total", sums.total);
     report.units("paid", sums.paid);

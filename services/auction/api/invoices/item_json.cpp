@@ -291,7 +291,8 @@ ReleaseTickets read_ticket_release(const nlohmann::json& object) {
     return release;
 }
 
-void append_item(std::string& out, const Sale& sale, ItemId id, const AccountTable* accounts) {
+void append_item(std::string& out, const Sale& sale, ItemId id, const AccountTable* accounts,
+                 bool is_for_staff) {
     if (!sale.items.contains(id)) {
         out += "null";
         return;
@@ -301,16 +302,21 @@ void append_item(std::string& out, const Sale& sale, ItemId id, const AccountTab
     members.text("id", std::to_string(id));
     for (const ItemField& row : all_item_fields) row.write(members, row.name, item);
     members.number("count", item.count);
-    members.units("total", item.total);
+    if (is_for_staff || item.details.goal || sale.details.has_public_total()) {
+        members.units("total", item.total);
+    }
     JSONList givers = members.list("givers");
     for (auto giver = item.givers.rbegin(); giver != item.givers.rend(); ++giver) {
         if (may_name_giver(sale, giver->first, giver->second, accounts)) givers.text(giver->second);
     }
 }
 
-void append_items(std::string& out, const Sale& sale, const AccountTable* accounts) {
+void append_items(std::string& out, const Sale& sale, const AccountTable* accounts,
+                  bool is_for_staff) {
     JSONList items(out);
-    for (const auto& [id, item] : sale.items) append_item(items.next(), sale, id, accounts);
+    for (const auto& [id, item] : sale.items) {
+        append_item(items.next(), sale, id, accounts, is_for_staff);
+    }
 }
 
 void append_order(std::string& out, const Sale& sale, OrderId id) {

@@ -24,9 +24,12 @@ ReleaseTickets read_ticket_release(const nlohmann::json& object);
 
 // "null" for an item that was removed.
 // A giver who has paid at once is shown by name only if the house has approved her account, which
-// is looked up in `accounts`. If that is null, no such giver is shown.
-void append_item(std::string& out, const Sale& sale, ItemId id, const AccountTable* accounts);
-void append_items(std::string& out, const Sale& sale, const AccountTable* accounts);
+// is looked up in `accounts`. If that is null, no such giver is shown. Others than the staff get
+// the item's `total` only if it has a goal, or if the sale has a public total.
+void append_item(std::string& out, const Sale& sale, ItemId id, const AccountTable* accounts,
+                 bool is_for_staff);
+void append_items(std::string& out, const Sale& sale, const AccountTable* accounts,
+                  bool is_for_staff);
 void append_order(std::string& out, const Sale& sale, OrderId id);
 
 }  // namespace gavel::auction

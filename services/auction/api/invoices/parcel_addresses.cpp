@@ -17,11 +17,12 @@ constexpr const char* parcel_addresses_member = "parcel_addresses";
 }  // namespace
 
 // The key is random, so the log reveals nothing about an address after it was erased.
-Task<std::string> keep_parcel_address(AuctionHouse* house, People* people, AccountNumber account) {
+Task<std::string> keep_parcel_address(AuctionHouse* house, People* people, SaleId sale_id,
+                                      AccountNumber account) {
     if (account == house_account) co_return "";
     co_await people->require_complete();
     const AccountNumber holder = house->live().book().accounts().holder_of(account);
-    const nlohmann::json person = people->of(holder);
+    const nlohmann::json person = person_in_sale(people->of(holder), sale_id);
     const std::string address = text_member(person, "address");
     if (address.empty()) co_return "";
     const auto kept = person.value(parcel_addresses_member, nlohmann::json::object());
@@ -31,6 +32,9 @@ Task<std::string> keep_parcel_address(AuctionHouse* house, People* people, Accou
     const std::string key = base64url(house->host().random_bytes(limits::salt_bytes));
     nlohmann::json patch;
     patch[parcel_addresses_member][key] = address;
+    const Sale* const sale = house->live().book().sales().find(sale_id);
+    if (sale == nullptr) co_return "";
+    if (sale->details.is_rehearsal) patch = patch_in_rehearsal(patch, sale_id);
     People::Change change{holder, std::move(patch)};
     co_await people->change(std::move(change));
     co_await next_turn(house->scheduler());  // no command can be appended while the log is applied

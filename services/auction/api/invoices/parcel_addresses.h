@@ -15,7 +15,8 @@ class People;
 
 // Keeps the account's present address in its record, and returns its key. Returns "" if there is no
 // address, or if a node of the cluster cannot store the key yet. Throws HTTPError.
-Task<std::string> keep_parcel_address(AuctionHouse* house, People* people, AccountNumber account);
+Task<std::string> keep_parcel_address(AuctionHouse* house, People* people, SaleId sale_id,
+                                      AccountNumber account);
 
 // "" if the address is not known, or was erased.
 std::string parcel_address(const nlohmann::json& person, const std::string& key);

@@ -34,7 +34,8 @@ std::unique_ptr<JSONRequestHandler> receipts_handler(Submitter& submitter);
 std::unique_ptr<JSONRequestHandler> live_handler(Submitter& submitter);
 
 // Sales, and the acceptance of their terms.
-std::unique_ptr<JSONRequestHandler> sales_handler(Submitter& submitter, const CardCourier& courier);
+std::unique_ptr<JSONRequestHandler> sales_handler(Submitter& submitter, People& people,
+                                                  const CardCourier& courier);
 
 // The items of a sale, and their orders.
 std::unique_ptr<JSONRequestHandler> items_handler(Submitter& submitter, CardCourier& courier);

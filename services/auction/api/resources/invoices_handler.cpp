@@ -519,8 +519,8 @@ class InvoicesHandler : public JSONRequestHandler {
     template <class Step>
     Task<Response> submit_with_address(JSONRequest request, Step step) {
         require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
-        step.address_key =
-            co_await keep_parcel_address(&house_, &people_, account_named(step.party));
+        step.address_key = co_await keep_parcel_address(&house_, &people_, step.sale_id,
+                                                        account_named(step.party));
         Task<Response> submitted = response_of(
             [&](const Responder& respond) { submit(request, invoice_paper, step, respond); });
         co_return co_await submitted;
@@ -708,9 +708,10 @@ class InvoicesHandler : public JSONRequestHandler {
         const auto step =
             read_code<ChangeDelivery::Step>(Fields(request.object()).at("method"), methods);
         const AccountNumber account = account_named(party);
+        const nlohmann::json person =
+            person_in_sale(people_.of(book().accounts().holder_of(account)), sale_in(request).id);
         if (step == ChangeDelivery::Step::deliver && account != 0 &&
-            attachments_.has_all_records() &&
-            text_member(people_.of(book().accounts().holder_of(account)), "address").empty()) {
+            attachments_.has_all_records() && text_member(person, "address").empty()) {
             throw HTTPError({409, "address_needed"},
                             "the account has no postal address: set one first");
         }

@@ -59,6 +59,10 @@ class ItemsHandler : public JSONRequestHandler {
     CallingAccount caller_of(const JSONRequest& request) const {
         return find_account(request.caller(), book().accounts(), house_.clock().now_us());
     }
+    bool is_by_staff(const JSONRequest& request) const {
+        return is_active_staff(
+            find_reader(request.caller(), book().accounts(), house_.clock().now_us()));
+    }
     static SaleId sale_named(const JSONRequest& request) {
         if (const auto id = parse_id(request.path_parameter("sale_id"))) return *id;
         throw HTTPError(404, no_sale_message);
@@ -83,13 +87,15 @@ class ItemsHandler : public JSONRequestHandler {
 
     Response list_items(const JSONRequest& request) {
         return object_response(200, [&](JSONObject& out) {
-            append_items(out.begin("items"), sale_in(request), &book().accounts());
+            append_items(out.begin("items"), sale_in(request), &book().accounts(),
+                         is_by_staff(request));
         });
     }
 
     Response get_item(const JSONRequest& request) {
         return object_response(200, [&](JSONObject& out) {
-            append_item(out.begin("item"), sale_in(request), item_in(request), &book().accounts());
+            append_item(out.begin("item"), sale_in(request), item_in(request), &book().accounts(),
+                        is_by_staff(request));
         });
     }
 
@@ -160,7 +166,7 @@ class ItemsHandler : public JSONRequestHandler {
         change.sale_id = sale_named(request);
         change.item = is_new ? 0 : id_named(request, "item_id");
         const auto show = [this](JSONMembers& members, const Sale& sale, const Outcome& outcome) {
-            append_item(members.begin("item"), sale, outcome.affected, &book().accounts());
+            append_item(members.begin("item"), sale, outcome.affected, &book().accounts(), true);
         };
         return submit(request, std::move(change), Status, show);
     }
@@ -176,17 +182,18 @@ class ItemsHandler : public JSONRequestHandler {
     Task<Response> place_order(const JSONRequest& request) {
         PlaceOrder wanted = read_order(request.object());
         wanted.item = id_named(request, "item_id");
-        const auto show = [this](JSONMembers& members, const Sale& sale, OrderId id, Units) {
+        const auto show = [this, is_for_staff = is_by_staff(request)](
+                              JSONMembers& members, const Sale& sale, OrderId id, Units) {
             append_order(members.begin("order"), sale, id);
-            append_item(members.begin("item"), sale, sale.ledger.order(id).item,
-                        &book().accounts());
+            append_item(members.begin("item"), sale, sale.ledger.order(id).item, &book().accounts(),
+                        is_for_staff);
         };
         return place(request, std::move(wanted), show);
     }
 
     Task<Response> place_purchase(const JSONRequest& request) {
-        const auto show = [this](JSONMembers& members, const Sale& sale, OrderId first,
-                                 Units total) {
+        const auto show = [this, is_for_staff = is_by_staff(request)](
+                              JSONMembers& members, const Sale& sale, OrderId first, Units total) {
             const auto ids = orders_of_purchase(sale.ledger, first);
             {
                 JSONList orders = members.list("orders");
@@ -197,7 +204,7 @@ class ItemsHandler : public JSONRequestHandler {
                 for (const OrderId id : ids) {
                     const ItemId item = sale.ledger.order(id).item;
                     if (!sale.items.contains(item)) continue;
-                    append_item(items.next(), sale, item, &book().accounts());
+                    append_item(items.next(), sale, item, &book().accounts(), is_for_staff);
                 }
             }
             append_units(members.begin("total"), total, sale.details.currency);
@@ -284,8 +291,9 @@ class ItemsHandler : public JSONRequestHandler {
     template <bool OnlyIfHeld>
     Task<Response> void_order(const JSONRequest& request) {
         const ItemId item = id_named(request, "item_id");
-        const auto show = [this, item](JSONMembers& members, const Sale& sale, const Outcome&) {
-            append_item(members.begin("item"), sale, item, &book().accounts());
+        const auto show = [this, item, is_for_staff = is_by_staff(request)](
+                              JSONMembers& members, const Sale& sale, const Outcome&) {
+            append_item(members.begin("item"), sale, item, &book().accounts(), is_for_staff);
         };
         return submit(request,
                       VoidOrder{sale_named(request), "", item, id_named(request, "order_id"),

@@ -3,9 +3,7 @@
 #include "common/base/json_writer.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/object_response.h"
-#include "services/auction/api/reserve_warning.h"
 #include "services/auction/api/resources/handlers.h"
-#include "services/auction/book/rules_engine.h"
 #include "services/auction/json/live_json.h"
 
 namespace gavel::auction {
@@ -28,9 +26,6 @@ class LiveHandler : public JSONRequestHandler {
         Render render = [this, lean = request.prefers_minimal()](const Outcome& outcome) {
             return with_present_lot(outcome, lean);
         };
-        if (act.move.act == LiveAct::pass_out) {
-            render = with_reserve_warning(house_, request, hammer_price, std::move(render));
-        }
         submitter_.submit(request, std::move(act), std::move(render), respond);
     }
 

@@ -10,8 +10,8 @@
 #include "services/auction/api/auction_list.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/object_response.h"
-#include "services/auction/api/reserve_warning.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/book/decisions/reserve_warning.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/contract/fields.h"
 #include "services/contract/input.h"
@@ -68,7 +68,8 @@ class ReservesHandler : public JSONRequestHandler {
         const std::string text(request.query("price").value_or(""));
         const bool is_numeric = text.find_first_not_of("0123456789.") == std::string::npos;
         const nlohmann::json price = is_numeric ? try_parse_json(text) : nlohmann::json();
-        const ReserveWarning warning = reserve_warning(lot, Field{price, "price"}.money(), caller);
+        const ReserveWarning warning =
+            reserve_warning(lot, Field{price, "price"}.money(), caller.role != Role::manager);
         if (warning == ReserveWarning::none) return JSONResponse(200, {{"warning", nullptr}});
         if (warning == ReserveWarning::may_be_below) {
             return JSONResponse(200, {{"warning", "may_be_below_reserve"}});

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <functional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -7,9 +8,11 @@
 #include "common/http/invalid_field.h"
 #include "common/zones/time_zone.h"
 #include "services/auction/api/answers.h"
+#include "services/auction/api/guests/sale_bidders.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/object_response.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/attachments/people.h"
 #include "services/auction/book/decisions/restores.h"
 #include "services/auction/book/decisions/schedules.h"
 #include "services/auction/book/format/sale_fields.h"
@@ -33,14 +36,17 @@ SaleId sale_id_of(const JSONRequest& request) {
 
 class SalesHandler : public JSONRequestHandler {
   public:
-    SalesHandler(Submitter& submitter, const CardCourier& courier)
-        : JSONRequestHandler("auction_service"), submitter_(submitter), courier_(courier) {
+    SalesHandler(Submitter& submitter, People& people, const CardCourier& courier)
+        : JSONRequestHandler("auction_service"),
+          submitter_(submitter),
+          people_(people),
+          courier_(courier) {
         route("POST", "/sales", internal(AnsweredBy::leader), &SalesHandler::create_sale);
         route("GET", "/sales", internal(AnsweredBy::any_node), &SalesHandler::list_sales);
         route("GET", "/sales/<sale_id>", internal(AnsweredBy::any_node), &SalesHandler::get_sale);
         route("PATCH", "/sales/<sale_id>", internal(AnsweredBy::leader), &SalesHandler::edit_sale);
         route("DELETE", "/sales/<sale_id>", internal(AnsweredBy::leader),
-              &SalesHandler::steer_sale<SaleStep::discard>);
+              &SalesHandler::discard_sale);
         route("PUT", "/sales/<sale_id>/screen", internal(AnsweredBy::leader),
               &SalesHandler::choose_screen);
         route("POST", "/sales/<sale_id>/open", internal(AnsweredBy::leader),
@@ -74,23 +80,44 @@ class SalesHandler : public JSONRequestHandler {
         submitter_.submit(request, std::move(create), render_sale(request, 201), respond);
     }
 
-    // Sales are public, so an expired credential is not an error. The caller just does not count as
-    // staff.
+    CallingAccount reader_of(const JSONRequest& request) const {
+        return find_reader(request.caller(), book().accounts(),
+                           submitter_.house().clock().now_us());
+    }
     bool is_by_staff(const JSONRequest& request) const {
-        AuctionHouse& house = submitter_.house();
-        try {
-            return is_active_staff(find_account(request.caller(), house.live().book().accounts(),
-                                                house.clock().now_us()));
-        } catch (const HTTPError&) {
-            return false;
+        return is_active_staff(reader_of(request));
+    }
+
+    // The holder is on the guest list, or has bid, ordered or consigned in the sale.
+    bool takes_part(const Sale& sale, AccountNumber holder) {
+        const AccountTable& accounts = book().accounts();
+        for (const AccountNumber number : accounts.numbers_of(holder)) {
+            const Party& party = sale.ledger.party({number});
+            if (sale.guests.find(number) != nullptr || party.has_invoice() ||
+                party.has_statement() || accounts.commitments(number).in(sale.id) > 0 ||
+                std::ranges::count(sale.archived_ledger.accounts, number) > 0) {
+                return true;
+            }
         }
+        const Person person = accounts.person(holder);
+        const auto is_own = [&](const Sale::Lot& place) {
+            const Auction* const lot = book().find(place.id);
+            return lot != nullptr && person.is(lot->rules_or_plain().seller);
+        };
+        return bidders_.is_public(book(), sale, holder) || std::ranges::any_of(sale.lots, is_own);
     }
 
     Response list_sales(const JSONRequest& request) {
-        const SaleView view = view_of(SaleExtent::in_list, is_by_staff(request));
+        const CallingAccount reader = reader_of(request);
+        const SaleView view = view_of(SaleExtent::in_list, is_active_staff(reader));
         ListPage page(request);
         std::vector<const Sale*> all;
-        for (const auto& [id, sale] : sales().all()) all.push_back(&sale);
+        for (const auto& [id, sale] : sales().all()) {
+            if (sale.details.is_listed || view.is_for_staff ||
+                (reader.role && takes_part(sale, reader.number))) {
+                all.push_back(&sale);
+            }
+        }
         const auto key_of = [](const Sale* sale) { return list_key(sale->id); };
         const std::vector<const Sale*> selected = page.select(std::move(all), key_of);
         return page.answer(written_object([&](JSONObject& out) {
@@ -140,9 +167,44 @@ class SalesHandler : public JSONRequestHandler {
     template <SaleStep Step>
     void steer_sale(const JSONRequest& request, const Responder& respond) {
         const SteerSale steer{sale_id_of(request), Step};
-        Render render = render_sale(request, Step == SaleStep::discard ? 204 : 200);
-        submitter_.submit(request, steer, naming_early_lots(std::move(render), opened_now),
+        submitter_.submit(request, steer, naming_early_lots(render_sale(request, 200), opened_now),
                           respond);
+    }
+
+    // The addresses of a rehearsal are erased first, so that a repeated request finishes the work.
+    Task<Response> discard_sale(JSONRequest request) {
+        const SteerSale discard{sale_id_of(request), SaleStep::discard};
+        const Sale* const sale = sales().find(discard.sale_id);
+        if (sale != nullptr && sale->details.is_rehearsal) {
+            const CallingAccount caller = reader_of(request);
+            if (is_active_staff(caller) && caller.role == Role::manager) {
+                co_await erase_addresses(discard.sale_id, bidders_and_consignors(*sale));
+            }
+        }
+        co_return co_await submitter_.submit(request, discard, render_sale(request, 204));
+    }
+
+    std::set<AccountNumber> bidders_and_consignors(const Sale& sale) {
+        std::set<AccountNumber> holders = bidders_.all(book(), sale);
+        for (const auto& [id, party] : sale.ledger.parties) {
+            if (id.account != house_account)
+                holders.insert(book().accounts().holder_of(id.account));
+        }
+        return holders;
+    }
+
+    Task<> erase_addresses(SaleId rehearsal, std::set<AccountNumber> holders) {
+        for (const AccountNumber holder : holders) {
+            const nlohmann::json person = people_.of(holder);
+            if (without_rehearsal(person, rehearsal) == person) continue;
+            People::Change change;
+            change.edits[holder] = [rehearsal](nlohmann::json before) {
+                return without_rehearsal(std::move(before), rehearsal);
+            };
+            co_await people_.change(std::move(change));
+            // No command can be appended while the log is applied.
+            co_await next_turn(submitter_.house().scheduler());
+        }
     }
 
     void end_timed_lots(const JSONRequest& request, const Responder& respond) {
@@ -225,14 +287,16 @@ class SalesHandler : public JSONRequestHandler {
     }
 
     Submitter& submitter_;
+    People& people_;
     const CardCourier& courier_;
+    SaleBidders bidders_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> sales_handler(Submitter& submitter,
+std::unique_ptr<JSONRequestHandler> sales_handler(Submitter& submitter, People& people,
                                                   const CardCourier& courier) {
-    return std::make_unique<SalesHandler>(submitter, courier);
+    return std::make_unique<SalesHandler>(submitter, people, courier);
 }
 
 }  // namespace gavel::auction

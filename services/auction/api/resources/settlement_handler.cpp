@@ -1,14 +1,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/json.h"
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/ceiling.h"
 #include "services/auction/api/house_tasks.h"
-#include "services/auction/api/reserve_warning.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/settlements.h"
-#include "services/auction/book/rules_engine.h"
+#include "services/auction/book/decisions/relisting.h"
+#include "services/auction/json/create_input.h"
 #include "services/auction/json/sale_input.h"
 #include "services/contract/fields.h"
 #include "services/contract/input.h"
@@ -17,13 +18,27 @@
 namespace gavel::auction {
 namespace {
 
-Money price_of_last_offer(const Auction& lot) {
-    const bool has_offer = lot.settlement && !lot.settlement->offers.empty();
-    return has_offer ? lot.settlement->offers.back().price : Money();
+bool is_set(const nlohmann::json& object, const char* name) {
+    const auto field = Fields(object).find(name);
+    return field && field->flag();
 }
 
-Money price_of_copy(const Auction& copy) {
-    return copy.starting_bid;
+// Gives the fields of a new lot the reserve and the consignor of the old one, unless they have
+// their own. A caller who may not read the reserve could find it from the refusals of her starting
+// bids.
+void inherit_terms(nlohmann::json& fields, const AuctionRules& old, const std::string& currency,
+                   bool may_read_reserve) {
+    if (!old.seller.empty() && !fields.contains("seller")) fields["seller"] = old.seller;
+    if (old.currency && currency.empty() && !fields.contains("currency")) {
+        fields["currency"] = old.currency->code;
+    }
+    if (!old.reserve || fields.contains("reserve")) return;
+    const std::string new_currency = currency.empty() ? text_member(fields, "currency") : currency;
+    if (!may_read_reserve || (old.currency && old.currency->code != new_currency)) {
+        throw invalid_field("reserve",
+                            "the old lot's reserve cannot be kept: give reserve, or null for none");
+    }
+    fields["reserve"] = parse_json(format_decimal(*old.reserve));
 }
 
 class SettlementHandler : public JSONRequestHandler {
@@ -40,6 +55,8 @@ class SettlementHandler : public JSONRequestHandler {
               &SettlementHandler::correct);
         route("POST", "/auctions/<auction_id>/copies", internal(AnsweredBy::leader),
               &SettlementHandler::copy_lot);
+        route("POST", "/auctions/<auction_id>/relist", internal(AnsweredBy::leader),
+              &SettlementHandler::relist);
         route("POST", "/settlement", internal(AnsweredBy::leader),
               &SettlementHandler::mark_settlement);
         route("GET", "/settlement", internal(AnsweredBy::any_node),
@@ -55,10 +72,58 @@ class SettlementHandler : public JSONRequestHandler {
                        read_seconds(request.object(), limits::max_lot_offer_seconds,
                                     limits::lot_offer_seconds)};
         if (const auto price = Fields(request.object()).find("price")) offer.price = price->money();
-        co_await recall_lot(id, request, offer);
-        const Render render = with_reserve_warning(house_, request, price_of_last_offer,
-                                                   submitter_.render_auction(request, 200));
-        co_return co_await submitter_.submit(request, offer, render);
+        offer.force = is_set(request.object(), "force") && can_refuse();
+        offer.sells_twice = is_set(request.object(), "sell_twice") && can_refuse();
+        co_await recall_with_links(id, request, offer);
+        co_return co_await submitter_.submit(request, offer,
+                                             submitter_.render_auction(request, 200));
+    }
+
+    // While a node of release 0.7 remains, there is nothing to insist on, and that node could not
+    // read a command that does.
+    bool can_refuse() const { return house_.rules_version() >= Command::rules_of_0_8; }
+
+    // A rehearsal sells no real object and must not reveal a real reserve, so its lots are not
+    // linked to those outside it.
+    Task<Response> relist(JSONRequest request) {
+        const AuctionId id = auction_id_of(request);
+        const EditAuction of_owner{id};
+        co_await recall_with_links(id, request, of_owner);
+        require_caught_up(house_);
+        const CallingAccount caller = caller_of(request.caller());
+        require_right(of_owner, caller);
+        const Auction* const old = book().find(id);
+        if (old == nullptr) throw HTTPError(404, "auction not found");
+        const SaleId sale_id = sale_of_create(request.object());
+        const Sale* const sale = book().sales().find(sale_id);
+        if (sale_id != 0 && sale == nullptr) throw HTTPError(404, no_sale_message);
+        const bool is_linked =
+            sale_id == old->sale_id() || (!is_rehearsal(sale_id) && !is_rehearsal(old->sale_id()));
+        nlohmann::json fields = request.object();
+        fields.erase("sell_twice");
+        if (is_linked) {
+            AuctionRules rules = old->rules_or_plain();
+            const bool is_owner =
+                caller.role && book().accounts().is_one_person(rules.seller, caller.name());
+            // Outside sales, the house's own lots have the operator who made them as their seller.
+            const Account* const seller = book().accounts().find(account_named(rules.seller));
+            if (!old->place && seller != nullptr && seller->rights.role == Role::manager) {
+                rules.seller.clear();
+            }
+            inherit_terms(fields, rules, sale == nullptr ? "" : sale->details.currency.code,
+                          is_owner || caller.role == Role::manager);
+        }
+        CreateAuction create =
+            sale == nullptr ? read_new_auction(fields) : read_new_lot(fields, *sale);
+        create.sells_twice = is_set(request.object(), "sell_twice") && is_linked && can_refuse();
+        if (is_linked && can_refuse()) create.relists = id;
+        co_return co_await submitter_.submit(request, std::move(create),
+                                             submitter_.render_auction(request, 201));
+    }
+
+    bool is_rehearsal(SaleId id) const {
+        const Sale* const sale = book().sales().find(id);
+        return sale != nullptr && sale->details.is_rehearsal;
     }
 
     Task<Response> copy_lot(JSONRequest request) {
@@ -73,9 +138,8 @@ class SettlementHandler : public JSONRequestHandler {
             throw invalid_field("seconds", "seconds is allowed only with offer: true");
         }
         co_await recall_lot(copy.auction_id, request, copy);
-        const Render render = with_reserve_warning(house_, request, price_of_copy,
-                                                   submitter_.render_auction(request, 201));
-        co_return co_await submitter_.submit(request, copy, render);
+        co_return co_await submitter_.submit(request, copy,
+                                             submitter_.render_auction(request, 201));
     }
 
     template <bool accepts>
@@ -91,12 +155,10 @@ class SettlementHandler : public JSONRequestHandler {
         const AuctionId id = auction_id_of(request);
         CorrectAuction correction = read_correction(request.object());
         correction.auction_id = id;
-        co_await recall_lot(id, request, correction);
-        Render render = submitter_.render_auction(request, 200);
-        if (correction.kind == CorrectionKind::award) {
-            render = with_reserve_warning(house_, request, hammer_price, std::move(render));
-        }
-        co_return co_await submitter_.submit(request, std::move(correction), std::move(render));
+        correction.sells_twice = is_set(request.object(), "sell_twice") && can_refuse();
+        co_await recall_with_links(id, request, correction);
+        co_return co_await submitter_.submit(request, std::move(correction),
+                                             submitter_.render_auction(request, 200));
     }
 
     Task<Response> mark_settlement(JSONRequest request) {
@@ -109,14 +171,31 @@ class SettlementHandler : public JSONRequestHandler {
         return recall({id}, request.caller(), std::move(action));
     }
 
+    // The book needs the results of the linked lots to know whether the object is still unsold.
+    Task<> recall_with_links(AuctionId id, JSONRequest request, Action action) {
+        co_await recall_lot(id, request, action);
+        const Auction* const lot = book().find(id);
+        if (lot != nullptr) co_await recall(linked_lots(*lot), request.caller(), action);
+    }
+
+    CallingAccount caller_of(const Caller& sender) const {
+        return find_account(sender, book().accounts(), house_.clock().now_us());
+    }
+
+    // Throws HTTPError.
+    void require_right(Action action, const CallingAccount& caller) const {
+        const Auction* const lot = house_.live().find(auction_of(action));
+        const bool needs_account = lot != nullptr && lot->needs_account;
+        authorize(action, caller, needs_account ? AccessMode::accounts : submitter_.mode(), book(),
+                  lot);
+    }
+
     // Recalls archived auctions into the book, so that the house can change them. Ends when all of
     // them are in the book. Throws HTTPError, also if the sender may not send the action.
     Task<> recall(std::vector<AuctionId> ids, Caller sender, Action action) {
         for (auto left = archived_among(ids); !left.empty(); left = archived_among(ids)) {
             require_caught_up(house_);
-            const auto caller = find_account(sender, book().accounts(), house_.clock().now_us());
-            Action checked = action;
-            authorize(checked, caller, submitter_.mode(), book(), nullptr);
+            require_right(action, caller_of(sender));
             for (auto id = left.rbegin(); id != left.rend(); ++id) {
                 const AuctionHouse::ArchiveRead read = co_await read_archived_lot(house_, *id);
                 if (read == AuctionHouse::ArchiveRead::unavailable) {

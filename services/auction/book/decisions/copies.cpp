@@ -4,6 +4,7 @@
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/refusals.h"
+#include "services/auction/book/decisions/reserve_warning.h"
 #include "services/auction/book/decisions/spending.h"
 #include "services/auction/book/live_engine.h"
 #include "services/auction/book/rules_engine.h"
@@ -64,6 +65,9 @@ Outcome AuctionBook::decide(Auction& original, const CopyLot& wanted, const Comm
         auto refused = refusal_by_limit(*this, original, wanted.bidder, *price, {}, wanted.force);
         if (refused) return *std::move(refused);
     }
+    if (!wanted.force && needs_force_for_reserve(*this, original, *price, command)) {
+        return outcome_for(original, OutcomeCode::below_reserve);
+    }
     const std::string clerk = command.caller.value_or("");
     Auction& copy = make_copy(*sales_.find_mutable(original.sale_id()), original, *price);
     if (sells) {
@@ -75,7 +79,9 @@ Outcome AuctionBook::decide(Auction& original, const CopyLot& wanted, const Comm
         end_auction(copy, AuctionStatus::closed);
         add_act(copy, CloseAuction{copy.id}, clerk);
         const OfferLot offer{copy.id, wanted.bidder, wanted.offer_seconds, price};
-        decide(copy, offer, command);
+        OfferLot decided = offer;
+        decided.force = true;  // the price has been compared with the reserve above
+        decide(copy, decided, command);
         add_act(copy, offer);
     }
     return outcome_for(copy, OutcomeCode::accepted);

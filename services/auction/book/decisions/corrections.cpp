@@ -5,6 +5,8 @@
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/own_papers.h"
 #include "services/auction/book/decisions/refusals.h"
+#include "services/auction/book/decisions/relisting.h"
+#include "services/auction/book/decisions/reserve_warning.h"
 #include "services/auction/book/decisions/spending.h"
 #include "services/auction/book/live_engine.h"
 #include "services/auction/book/rules_engine.h"
@@ -109,7 +111,7 @@ Outcome AuctionBook::decide(Auction& auction, const CorrectAuction& correct,
                     .price = correct.price};
     switch (correct.kind) {
         case CorrectionKind::void_bid: return void_bid(auction, made);
-        case CorrectionKind::award: return award(auction, made, correct);
+        case CorrectionKind::award: return award(auction, made, correct, command);
         case CorrectionKind::void_result: return void_result(auction, made);
         case CorrectionKind::amend: break;
     }
@@ -157,7 +159,8 @@ Outcome AuctionBook::void_bid(Auction& auction, Correction& made) {
     return outcome_for(auction, OutcomeCode::accepted);
 }
 
-Outcome AuctionBook::award(Auction& auction, Correction& made, const CorrectAuction& correct) {
+Outcome AuctionBook::award(Auction& auction, Correction& made, const CorrectAuction& correct,
+                           const Command& command) {
     const bool force = correct.force;
     if (auction.status == AuctionStatus::scheduled || auction.status == AuctionStatus::cancelled) {
         return outcome_for(auction, OutcomeCode::not_open);
@@ -180,12 +183,19 @@ Outcome AuctionBook::award(Auction& auction, Correction& made, const CorrectAuct
     if (competes && accounts_.is_one_person(leader, made.by) && is_clerk(accounts_, made.by)) {
         return outcome_for(auction, OutcomeCode::own_invoice);
     }
+    if (!correct.sells_twice && is_over(auction.status) && may_sell_twice(*this, auction)) {
+        return outcome_for(auction, OutcomeCode::sold_twice);
+    }
     if (!force && price < shown_price(auction, time_us_)) {
         return outcome_for(auction, OutcomeCode::below_price);
     }
     const Lead lead = public_lead(auction, static_cast<std::uint32_t>(auction.bids.size()));
     if (!force && rules.reserve && !reserve_met(rules, lead)) {
         return outcome_for(auction, OutcomeCode::reserve_not_met);
+    }
+    const bool is_copy = auction.place && auction.place->is_copy;  // its rules have no reserve
+    if (!force && is_copy && needs_force_for_reserve(*this, auction, price, command)) {
+        return outcome_for(auction, OutcomeCode::below_reserve);
     }
     const Cost shown = is_over(auction.status) ? cost_to_leader(auction) : public_cost(auction);
     if (auto refused = refusal_by_limit(*this, auction, made.bidder, price, shown, force)) {

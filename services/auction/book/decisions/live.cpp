@@ -5,6 +5,7 @@
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/refusals.h"
+#include "services/auction/book/decisions/reserve_warning.h"
 #include "services/auction/book/decisions/spending.h"
 #include "services/auction/book/live_engine.h"
 #include "services/auction/book/rules_engine.h"
@@ -118,6 +119,10 @@ Outcome AuctionBook::decide(Auction& auction, const ActLive& act, const Command&
     if (!refusal) refusal = refusal_by_block(*this, auction, act.move.act);
     if (refusal) return outcome_for(auction, *refusal);
     if (auto refused = refusal_by_bidder(*this, auction, act.move)) return *std::move(refused);
+    if (act.move.act == LiveAct::pass_out && !act.move.force &&
+        needs_force_for_reserve(*this, auction, hammer_price(auction), command)) {
+        return outcome_for(auction, OutcomeCode::below_reserve);
+    }
     Sale& sale = *sales_.find_mutable(auction.sale_id());
     const bool voids_copy = undoes_copy(*auction.live(), act.move.act);
     if (voids_copy && has_strict_acts(command) && has_changed_copy(*this, sale, *auction.live())) {

@@ -13,6 +13,8 @@
 #include "services/auction/book/billing/invoices/payments.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/refusals.h"
+#include "services/auction/book/decisions/relisting.h"
+#include "services/auction/book/decisions/reserve_warning.h"
 #include "services/auction/book/decisions/spending.h"
 #include "services/auction/book/guests/ticket_holders.h"
 #include "services/auction/book/persons/next_bidder.h"
@@ -143,10 +145,19 @@ Outcome AuctionBook::decide(const MarkSettlement& mark, const Command& command) 
             in_sales[auction.sale_id()].insert(id);
             continue;
         }
-        if (!settlement_of(auction).mark(mark.paid, mark.collected, time_us_)) continue;
+        Settlement& settlement = settlement_of(auction);
+        // A mark that is in the journal must also be removed there, or a later offer would make the
+        // proof fail.
+        settlement.has_private_marks |= command.rules_version >= Command::rules_of_0_8 &&
+                                        auction.needs_account && !settlement.is_marked();
+        if (!settlement.mark(mark.paid, mark.collected, time_us_)) continue;
+        ++outcome.affected;
+        if (settlement.has_private_marks) {
+            begin_rest(auction);
+            continue;
+        }
         add_act(auction, MarkSettlement{{}, mark.paid, mark.collected});
         add_event(Event::Type::settled, auction);
-        ++outcome.affected;
     }
     for (const auto& [sale_id, ids] : in_sales) {
         outcome.affected +=
@@ -189,6 +200,12 @@ Outcome AuctionBook::decide(Auction& auction, const OfferLot& offer, const Comma
         }
         next->price = *offer.price;
     }
+    if (!offer.sells_twice && may_sell_twice(*this, auction)) {
+        return outcome_for(auction, OutcomeCode::sold_twice);
+    }
+    if (!offer.force && needs_force_for_reserve(*this, auction, next->price, command)) {
+        return outcome_for(auction, OutcomeCode::below_reserve);
+    }
     excluded_bidders_ = std::move(passed_over);
     next->made_us = time_us_;
     next->seconds = offer.seconds;
@@ -201,9 +218,10 @@ Outcome AuctionBook::decide(Auction& auction, const OfferLot& offer, const Comma
 Outcome AuctionBook::decide(Auction& auction, const AnswerLotOffer& answer,
                             const Command& command) {
     LotOffer* const offer = auction.settlement ? auction.settlement->open_offer(time_us_) : nullptr;
-    // Payments in a sale are private, so a payment cannot publicly withdraw an open offer. Instead,
-    // the answer to the offer is refused here.
-    if (offer == nullptr || offer->bidder != answer.bidder || is_taken_in_sale(sales_, auction)) {
+    // A private payment cannot publicly withdraw an open offer. Instead, the answer to the offer is
+    // refused here.
+    if (offer == nullptr || offer->bidder != answer.bidder || auction.settlement->is_marked() ||
+        is_taken_in_sale(sales_, auction)) {
         return outcome_for(auction, OutcomeCode::no_lot_offer);
     }
     // The bidder may have been merged with the consignor or the winner since the offer was made.
@@ -241,6 +259,8 @@ Outcome AuctionBook::decide(Auction& auction, const AnswerLotOffer& answer,
     add_event(Event::Type::settled, auction);
     events_.back().has_new_winner =
         answer.accepts && command.rules_version >= Command::rules_with_people;
+    events_.back().names_former_winner =
+        answer.accepts && command.rules_version >= Command::rules_of_0_8;
     return outcome_for(auction, OutcomeCode::accepted);
 }
 

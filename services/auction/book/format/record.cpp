@@ -235,7 +235,9 @@ void fields(Is<CreateAuction> auto& create, auto& codec) {
     }
     codec.numbered(field<1, 18>(create.needs_account),  //
                    field<2, 19>(create.sale_id),        //
-                   field<3, 19>(create.lot_number));
+                   field<3, 19>(create.lot_number),     //
+                   field<4, 36>(create.relists),        //
+                   field<5, 36>(create.sells_twice));
     codec.require(!create.rules || *create.rules != AuctionRules(),
                   "an auction has rules that are all off");
     codec.require(create.sale_id == 0 || (create.rules && create.rules->opens_at_us == 0),
@@ -262,12 +264,13 @@ void fields(Is<PlaceBids> auto& bids, auto& codec) {
 
 void fields(Is<CorrectAuction> auto& correct, auto& codec) {
     codec(correct.auction_id, correct.kind, correct.reason, correct.bidder);
-    codec.numbered(field<1, 19>(correct.all),        //
-                   field<2, 19>(correct.price),      //
-                   field<3, 19>(correct.force),      //
-                   field<4, 19>(correct.amendment),  //
-                   field<5, 21>(correct.competes),   //
-                   field<6, 21>(correct.holds_price));
+    codec.numbered(field<1, 19>(correct.all),          //
+                   field<2, 19>(correct.price),        //
+                   field<3, 19>(correct.force),        //
+                   field<4, 19>(correct.amendment),    //
+                   field<5, 21>(correct.competes),     //
+                   field<6, 21>(correct.holds_price),  //
+                   field<7, 36>(correct.sells_twice));
     require_correction(correct.kind, correct.reason, correct.price.has_value(), codec);
     codec.require(static_cast<bool>(correct.amendment) == (correct.kind == CorrectionKind::amend),
                   "a correction does not have the parts of its kind");
@@ -562,7 +565,8 @@ void fields(Is<MarkSettlement> auto& mark, auto& codec) {
 
 void fields(Is<OfferLot> auto& offer, auto& codec) {
     codec(offer.auction_id, offer.bidder, offer.seconds);
-    codec.numbered(field<1, 19>(offer.price), field<2, 28>(offer.passed_over));
+    codec.numbered(field<1, 19>(offer.price), field<2, 28>(offer.passed_over),
+                   field<3, 36>(offer.force), field<4, 36>(offer.sells_twice));
     require_length(offer.bidder, limits::max_bidder_bytes, codec);
     require_lot_offer_time(offer.seconds, codec);
 }

@@ -95,7 +95,8 @@ using StoredSaleFields = StoredSaleFieldList<
     StoredSaleField<&SaleDetails::seat_question, &EditSale::seat_question, 11, 23, 33>,
     StoredSaleField<&SaleDetails::tickets_approve, &EditSale::tickets_approve, 12, 24, 33>,
     StoredSaleField<&SaleDetails::pay_at_door, &EditSale::pay_at_door, 13, 25, 33>,
-    StoredSaleField<&SaleDetails::ends_at_us, &EditSale::ends_at_us, 14, 26, 35>>;
+    StoredSaleField<&SaleDetails::ends_at_us, &EditSale::ends_at_us, 14, 26, 35>,
+    StoredSaleField<&SaleDetails::shows_total, &EditSale::shows_total, 15, 27, 36>>;
 
 inline SaleDetails sale_after(const EditSale& edit, SaleDetails details) {
     StoredSaleFields::apply(edit, details);

@@ -1,5 +1,7 @@
 #include "services/auction/book/invariants/invariants.h"
 
+#include <algorithm>
+#include <cassert>
 #include <set>
 #include <vector>
 
@@ -50,8 +52,13 @@ std::vector<Sale> sales_to_compare(const AuctionBook& book, const Action& action
 
 void check_invariants(const AuctionBook& book, const Applied& applied) {
     std::set<SaleId> ids{applied.outcome.sale_id};
-    for (const BookEvent& event : applied.events)
-        ids.insert(book.find(event.auction_id)->sale_id());
+    for (const BookEvent& event : applied.events) {
+        const Auction& lot = *book.find(event.auction_id);
+        ids.insert(lot.sale_id());
+        // The links between a lot and the one that sells it again go both ways.
+        [[maybe_unused]] const Auction* const old = book.find(lot.relists);
+        assert(old == nullptr || std::ranges::count(old->settlement->relisted_as, lot.id) == 1);
+    }
     for (const auto& [id, sale] : book.sales().all()) {
         if (!ids.contains(id) && !sale.ledger.is_changed_by(book.last_index())) continue;
         if (sale.has_archived_ledger()) continue;

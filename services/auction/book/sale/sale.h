@@ -55,6 +55,11 @@ struct SaleDetails {
     bool pay_at_door = false;  // guests who are not approved may order tickets without paying
     // The Unix time at which the event is over, and guests can buy no more tickets; 0: none.
     std::int64_t ends_at_us = 0;
+    bool shows_total = false;  // also without a goal
+
+    // Private gifts and discounts follow from the changes of a total, so the house must choose
+    // this.
+    bool has_public_total() const { return shows_total || announcement.goal_units != 0; }
     bool operator==(const SaleDetails&) const = default;
 };
 
@@ -88,6 +93,7 @@ struct EditSale {
     std::optional<bool> tickets_approve = {};
     std::optional<bool> pay_at_door = {};
     std::optional<std::int64_t> ends_at_us = {};
+    std::optional<bool> shows_total = {};
     bool operator==(const EditSale&) const = default;
 };
 

@@ -283,7 +283,9 @@ void fields(Is<LotOffer> auto& offer, auto& codec) {
 
 void fields(Is<Settlement> auto& settlement, auto& codec) {
     codec(settlement.ended_us, settlement.paid_us, settlement.collected_us, settlement.offers);
-    codec.numbered(field<1, 19>(settlement.overruled_offers));
+    codec.numbered(field<1, 19>(settlement.overruled_offers),   //
+                   field<2, 36>(settlement.has_private_marks),  //
+                   field<3, 36>(settlement.relisted_as));
     codec.require(settlement.overruled_offers <= settlement.offers.size(),
                   "a correction has overruled an offer that does not exist");
     require_time(settlement.paid_us, codec);
@@ -311,7 +313,8 @@ void fields(Is<Auction> auto& auction, auto& codec) {
                    field<2, 19>(auction.corrections),         //
                    field<3, 19>(auction.place),               //
                    field<4, 26>(auction.journal.timed_from),  //
-                   field<5, 26>(auction.journal.restores));
+                   field<5, 26>(auction.journal.restores),    //
+                   field<6, 36>(auction.relists));
     codec.require(!auction.place || auction.rule_state, "a lot of a sale has no rules");
     codec.require(!auction.settlement || is_over(auction.status),
                   "an auction has a settlement before its end");

@@ -54,6 +54,7 @@ std::map<AuctionId, LotShare> lot_shares(const Sale& sale, const Party& buyer) {
         share.cost = cost_of_lot(sale, buyer, line.id);
         if (!line.is_paid()) {
             share.open = share.owed = line.open;
+            if (!line.paid_by.empty()) share.part_paid = line.cost - line.open;
             rest -= line.open;
         } else if (line.paid_by.empty()) {
             share.paid_us = covered_us(sale, buyer, line.id);

@@ -15,6 +15,7 @@ struct LotShare {
     // else to the first lot, so a paid lot can have a share too.
     Units owed = 0;
     std::int64_t paid_us = 0;  // 0: it is not paid
+    Units part_paid = 0;       // of a lot that is not paid: what payments have covered
 };
 
 // The shares add up to the buyer's open balance, unless she has no lots.

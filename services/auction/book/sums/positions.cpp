@@ -14,9 +14,8 @@ std::int64_t step_of(const Sale& sale) {
 }
 
 void add_lot_lines(std::vector<InvoiceLine>& lines, const Sale& sale, const Party& buyer,
-                   AuctionId id) {
+                   AuctionId id, const LedgerLot& lot) {
     const Fees& fees = sale.details.fees;
-    const LedgerLot& lot = sale.ledger.lots.at(id);
     lines.push_back({LineKind::hammer, id, lot.price_units,
                      buyer.is_exempt ? 0 : lot.hammer_tax.value_or(fees.hammer_tax)});
     if (const std::int64_t premium = fee_on(lot.price_units, fees.premium, step_of(sale))) {
@@ -92,7 +91,7 @@ std::vector<AuctionId> in_catalogue_order(const Sale& sale, const std::set<Aucti
 Charges position_of(const Sale& sale, const Party& buyer) {
     std::vector<InvoiceLine> lines;
     for (const AuctionId id : in_catalogue_order(sale, buyer.bought)) {
-        add_lot_lines(lines, sale, buyer, id);
+        add_lot_lines(lines, sale, buyer, id, sale.ledger.lots.at(id));
     }
     for (InvoiceLine line : buyer.free_lines) {
         if (buyer.is_exempt) {
@@ -150,7 +149,17 @@ Proceeds proceeds_of(const Sale& sale, const Party& consignor) {
 
 Units cost_of_lot(const Sale& sale, const Party& buyer, AuctionId id) {
     std::vector<InvoiceLine> lines;
-    add_lot_lines(lines, sale, buyer, id);
+    add_lot_lines(lines, sale, buyer, id, sale.ledger.lots.at(id));
+    return with_tax(std::move(lines), step_of(sale)).total();
+}
+
+Units cost_at_price(const Sale& sale, const Party& buyer, std::int64_t price_units,
+                    std::optional<Percent> hammer_tax) {
+    LedgerLot lot;
+    lot.price_units = price_units;
+    lot.hammer_tax = hammer_tax;
+    std::vector<InvoiceLine> lines;
+    add_lot_lines(lines, sale, buyer, 0, lot);
     return with_tax(std::move(lines), step_of(sale)).total();
 }
 

@@ -32,6 +32,9 @@ Proceeds proceeds_of(const Sale& sale, const Party& consignor);
 
 // What one of the buyer's lots costs, with premium and tax, and before discounts.
 Units cost_of_lot(const Sale& sale, const Party& buyer, AuctionId id);
+// The same for a lot that the buyer has not won yet, and that has this price for all its units.
+Units cost_at_price(const Sale& sale, const Party& buyer, std::int64_t price_units,
+                    std::optional<Percent> hammer_tax);
 
 // The treasurer's sums. total = consignors.total() + income + all tax + free lines
 struct SaleReport {
