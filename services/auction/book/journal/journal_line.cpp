@@ -275,7 +275,9 @@ class ActionMembers {
         members_.text("act", answer.accepts ? "accept_lot" : "decline_lot");
         members_.text("bidder", answer.bidder);
         if (!auction_.settlement) return;
+        // A copy can be offered to the same bidder again, which must not change this line.
         for (const LotOffer& offer : auction_.settlement->offers) {
+            if (offer.made_us > time_us_) break;
             if (offer.bidder == answer.bidder) members_.money("amount", offer.price);
         }
     }
