@@ -1,6 +1,5 @@
 #include "frontend/dashboard.h"
 
-#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -29,7 +28,7 @@ Catalogue texts_in(const StaticFiles& files, std::string_view folder) {
     return texts;
 }
 
-// "forms" for /styles/forms.css and /assets/forms-7KQ2M4XA.css.
+// "forms" for /assets/forms-7KQ2M4XA.css.
 std::string_view name_without_hash(std::string_view path) {
     path.remove_prefix(path.rfind('/') + 1);
     return path.substr(0, path.find_first_of("-."));
@@ -122,26 +121,16 @@ Dashboard::Found Dashboard::find(std::string_view path) const {
 }
 
 // Finds a substitute for a file that a page of an earlier release requests. The current style sheet
-// works well enough for such a page. A current script does not, so the page must reload. Newer
-// pages do that by themselves, and a page of release 0.4 is sent outdated_page.js, which reloads
-// it.
+// works well enough for such a page. A current script does not, so the page reloads itself.
 const StaticFile* Dashboard::substitute_for(std::string_view path) const {
-    if (path.ends_with(".css") &&
-        (path.starts_with(hashed_folder) || path.starts_with("/styles/"))) {
-        for (const auto& [present, file] : files_.by_path()) {
-            if (present.starts_with(hashed_folder) && present.ends_with(".css") &&
-                name_without_hash(present) == name_without_hash(path)) {
-                return &file;
-            }
+    if (!path.starts_with(hashed_folder) || !path.ends_with(".css")) return nullptr;
+    for (const auto& [present, file] : files_.by_path()) {
+        if (present.starts_with(hashed_folder) && present.ends_with(".css") &&
+            name_without_hash(present) == name_without_hash(path)) {
+            return &file;
         }
     }
-    constexpr std::string_view old_folders[] = {"/views/", "/texts/", "/connection/", "/format/"};
-    const bool is_bundled = files_.find("/app.js") == nullptr;
-    const bool is_old_module =
-        is_bundled && path.ends_with(".js") &&
-        std::any_of(std::begin(old_folders), std::end(old_folders),
-                    [path](auto folder) { return path.starts_with(folder); });
-    return is_old_module ? files_.find("/outdated_page.js") : nullptr;
+    return nullptr;
 }
 
 std::string Dashboard::language_for(std::string_view accept_language) const {

@@ -11,7 +11,7 @@ file(GLOB entries RELATIVE ${SOURCES} ${SOURCES}/app.js ${SOURCES}/entries/*.js 
 # These keep their names: browsers, the manual or the server look for them.
 file(GLOB copied RELATIVE ${SOURCES} ${SOURCES}/*.svg ${SOURCES}/*.png ${SOURCES}/*.webmanifest
      ${SOURCES}/fonts/*.woff2 ${SOURCES}/texts/*.json ${SOURCES}/texts/staff/*.json)
-list(APPEND copied outdated_page.js service_worker.js styles/page.css styles/tokens.css)
+list(APPEND copied service_worker.js styles/page.css styles/tokens.css)
 
 file(REMOVE_RECURSE ${BUNDLE})
 # scripts/lint checks the sources against the supported browsers, so their syntax stays as it is.

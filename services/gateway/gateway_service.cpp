@@ -116,8 +116,6 @@ void GatewayService::append_to(MetricsPage& page) const {
     follower_.append_to(page);
     audit_.append_to(page);
     health_.append_to(page);
-    page.counter("gavel_messages_lost_total", "Always 0: messages about lots come from the log.",
-                 {}, std::uint64_t{0});
     images_.append_to(page);
     const EventHub::Counters stream = hub_.counters();
     page.gauge("gavel_stream_subscribers", "Open event streams.", {},

@@ -75,11 +75,8 @@ TEST_CASE("files with a hash may be kept for good, but not their substitutes aft
     for (const std::string& path : {style, texts}) {
         CHECK(get(path)->header("Cache-Control") == "public, max-age=31536000, immutable");
     }
-    for (const char* gone : {"assets/forms-AAAAAAAA.css", "styles/forms.css"}) {
-        CHECK(get(gone)->body() == get(style)->body());
-        CHECK(get(gone)->header("Cache-Control") == "no-cache");
-    }
-    CHECK(has_part(get("views/desk/desk_page.js")->body(), "location.reload()"));
+    CHECK(get("assets/forms-AAAAAAAA.css")->body() == get(style)->body());
+    CHECK(get("assets/forms-AAAAAAAA.css")->header("Cache-Control") == "no-cache");
     CHECK(get("assets/staff-AAAAAAAA.js")->status() == 404);
 }
 

@@ -50,20 +50,6 @@ void check_secured(const RecordedAnswer& answer, const std::string& base = "'non
     CHECK(answer.header("Permissions-Policy").find("camera=()") != std::string::npos);
 }
 
-TEST_CASE("the address of a page that was merged into another still leads to its text") {
-    Manual manual;
-    for (const auto& [former, present] :
-         {std::pair("saved-cards", "cards"), std::pair("tickets-api", "guests"),
-          std::pair("door-api", "guests"), std::pair("buying-tickets", "tickets"),
-          std::pair("selling-twice", "live-sale")}) {
-        const auto page = [&manual](const std::string& name) {
-            return manual.find("/manual/" + name + ".html");
-        };
-        REQUIRE(page(present) != nullptr);
-        CHECK(page(former) == page(present));
-    }
-}
-
 TEST_CASE("requests for the API and its documentation are passed on to the gateway unchanged") {
     struct Row {
         const char* method;

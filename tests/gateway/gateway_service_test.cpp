@@ -75,7 +75,7 @@ struct Gateway {
 
 TEST_CASE("a write with If-Match gets 503 until the gateway knows the log") {
     Gateway g;
-    const Headers seen{{"If-Match", "\"L-2.1\""}};
+    const Headers seen{{"If-Match", "\"L-2\""}};
     g.lose_log();
     const auto early = ask(g.service, "POST", "/api/auctions/1/close", "", seen);
     CHECK(early->status() == 503);

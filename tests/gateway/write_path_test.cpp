@@ -340,7 +340,6 @@ TEST_CASE("If-Match becomes the log index after which the auction must not have 
         {"\"L-3-lean\"", 9},
         {"  \"L-3\" ", 9},
         {"\"x\", \"L-1\", \"L-3\"", 9},
-        {"\"L-3.1\"", 9},  // of an earlier version
         // An older tag, and one of a gateway that is ahead.
         {"\"L-1\"", 1},
         {"\"L-20\"", 20},
@@ -348,6 +347,7 @@ TEST_CASE("If-Match becomes the log index after which the auction must not have 
         {"\"M-3\"", 0},
         {"W/\"L-3\"", 0},
         {"L-3", 0},
+        {"\"L-3.1\"", 0},
         {"\"L-\"", 0},
         {"\"\"", 0},
         {"\"", 0},

@@ -130,11 +130,15 @@ void Middleware::identify_caller(JSONRequest& request, Exchange& exchange) const
         !secrets.admin.empty() && same_secret(bearer_token(headers).value_or(""), secrets.admin);
     Caller caller =
         is_admin ? Caller{.is_house = true} : caller_of(headers, exchange.is_from_service);
+    // At a public name with HTTPS the cookie has a prefix. One without it may come from another
+    // host of the domain, or from a forged response over plain HTTP.
+    if (caller.credential && guard.is_behind_tls() && guard.is_for_public_name(request)) {
+        const auto plain = cookie_of(headers, sign_in_cookie);
+        if (!plain.empty() && caller.credential == sha256_of({plain})) caller = {};
+    }
     if (is_outside && !is_admin) caller.is_house = false;
     request.set_caller(caller);
     exchange.credential = caller.credential;
-    exchange.has_plain_cookie = caller.credential && !parts_.path_prefix.empty() &&
-                                !cookie_of(headers, sign_in_cookie).empty();
 }
 
 std::optional<Response> Middleware::check(JSONRequest& request, Exchange& exchange) {
@@ -158,7 +162,7 @@ std::optional<Response> Middleware::check(JSONRequest& request, Exchange& exchan
     return std::nullopt;
 }
 
-void Middleware::add_tls_headers(const Exchange& exchange, Headers& headers) const {
+void Middleware::add_tls_headers(Headers& headers) const {
     // For a year, and for all ports of the host: so not for localhost.
     if (parts_.guard.public_host() != "localhost") {
         headers.set("Strict-Transport-Security", "max-age=31536000");
@@ -166,12 +170,6 @@ void Middleware::add_tls_headers(const Exchange& exchange, Headers& headers) con
     headers.set("X-Content-Type-Options", "nosniff");
     // Public responses that caches may keep say so themselves.
     if (!headers.find("Cache-Control")) headers.add("Cache-Control", "no-store");
-    // Else the cookie of an earlier release would remain when its successor is deleted.
-    if (exchange.has_plain_cookie &&
-        headers.find("Set-Cookie").value_or("").starts_with(sign_in_cookie_of_path)) {
-        headers.add("Set-Cookie", std::string(sign_in_cookie) + "=; Path=" + parts_.path_prefix +
-                                      "; Max-Age=0; HttpOnly; SameSite=Strict; Secure");
-    }
 }
 
 // All clients of such a proxy share one rate limit, and have its address.
@@ -244,7 +242,7 @@ void Middleware::finish(const Exchange& exchange, const std::string& request_id,
     if (!parts_.path_prefix.empty()) {
         add_prefix(response.headers, parts_.path_prefix, parts_.api_path);
     }
-    if (parts_.guard.is_behind_tls()) add_tls_headers(exchange, response.headers);
+    if (parts_.guard.is_behind_tls()) add_tls_headers(response.headers);
     if (parts_.guard.has_cors_origins()) response.headers.add("Vary", "Origin");
     if (exchange.cors_origin.empty()) return;
     // Without Access-Control-Allow-Credentials, browsers send no cookies.

@@ -81,7 +81,6 @@ class Middleware {
         bool wants_problem = false;
         bool wants_stream = false;
         bool is_from_service = false;
-        bool has_plain_cookie = false;     // sign_in_cookie, where it now has a prefix
         std::optional<Digest> credential;  // of the caller
         std::string cors_origin;           // see RequestGuard
         ClientLimit limit = ClientLimit::none;
@@ -114,7 +113,7 @@ class Middleware {
   private:
     void identify_caller(JSONRequest& request, Exchange& exchange) const;
     std::optional<Response> check(JSONRequest& request, Exchange& exchange);
-    void add_tls_headers(const Exchange& exchange, Headers& headers) const;
+    void add_tls_headers(Headers& headers) const;
     void note_proxy(const JSONRequest& request);
     bool takes_failure_line(int status, std::string_view path, bool is_from_service,
                             std::int64_t now_us);

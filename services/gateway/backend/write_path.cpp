@@ -38,9 +38,8 @@ std::optional<StreamEventId> parse_tag(std::string_view tag) {
     if (tag.size() < 2 || tag.front() != '"' || tag.back() != '"') return std::nullopt;
     tag = tag.substr(1, tag.size() - 2);
     if (tag.ends_with(lean_mark)) tag.remove_suffix(lean_mark.size());
-    // Earlier versions had the number of the event within its entry, too.
-    const auto seen = StreamEventId::parse(tag);
-    return seen ? seen : StreamEventId::parse(std::string(tag) + ".0");
+    // A tag is the id of an event without the event's number within its entry.
+    return StreamEventId::parse(std::string(tag) + ".0");
 }
 
 }  // namespace

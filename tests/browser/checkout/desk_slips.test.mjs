@@ -421,7 +421,7 @@ scenario('a level without its star is a question that later entries wait for', a
   });
   await desk.type('*500\n100\n*100\n72\n250\n73\n*250\n');
   await expectGifts([500, 500, 250, 250, 250, 250, 75, 20, 100]);
-  await desk.page.evaluate(() => { location.hash = '#/operators/guests'; });
+  await desk.page.evaluate(() => { location.hash = '#/operators/guest_import'; });
   await desk.shows('dialog', '3 entries are still waiting');
   sendResponses();
   await desk.shows('dialog', '2 entries are still waiting');

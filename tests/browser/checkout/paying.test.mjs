@@ -125,7 +125,7 @@ test('a card is charged only a part of its bill', async (t) => {
   await t.test('if a refund has reopened the rest, or the operator asks for all agreed parts', async () => {
     await otto.go(room.at('overview'));
     await otto.shows('h2', 'Gala');
-    await otto.go(room.at('charges')); // the page of an earlier release
+    await otto.go(room.at('checkout'));
     await otto.shows('.open-bills', 'Charge 1 saved card', '€70');
     await otto.shows('.party-list', 'Bob', 'Agreed to €200');
     await otto.press('Review');

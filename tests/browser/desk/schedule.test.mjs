@@ -28,7 +28,7 @@ test('the schedule of a gala', async (t) => {
     closes_at: winter('2032-03-13T22:00'), ...fields,
   })).sale;
   const edit = async (sale) => {
-    await visit(sale, 'page');
+    await visit(sale, 'edit?show=page');
     await expectValue(field('name'), sale.name);
   };
   const save = async () => {

@@ -50,7 +50,7 @@ test('the organiser’s story is the same beside her form, and with and without 
   await upload(olga, 'Logo', 'rocking-horse');
   await olga.press('Save');
   await olga.shows('.form-end', 'Saved.');
-  await olga.go(staffPage('page'));
+  await olga.go(staffPage('edit?show=page'));
   await upload(olga, 'Cover picture', 'chandelier');
   await olga.fill({
     starts_at: '2031-02-08T19:00', place: 'The Great Hall', description: STORY, goal: '5000',

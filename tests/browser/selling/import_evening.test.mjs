@@ -34,7 +34,7 @@ const lots = async () => (
 
 scenario('guests keep the paddles of their list, and can swap them', async (dashboard) => {
   const { form, choose, press, expectSummary } = await openImport(
-    dashboard, operator, '#/operators/guests');
+    dashboard, operator, '#/operators/guest_import');
   // Their accounts get the numbers 3, 4 and 5.
   await choose('Paddle,Name,Surname,Email,Limit,Diet\n4,Ida,Voss,voss@example.org,500,vegan\n'
     + '1,Jon,Voss,voss@example.org,500,\n3,Liv,Berg,,300,\n,Total,,,1300,');

@@ -213,7 +213,7 @@ scenario('the server accepts each line that is ready', async (dashboard) => {
 
 scenario('a guest list makes cards, and a second one updates the guests', async (dashboard) => {
   const { form, choose, press, expectResults } = await importAt(
-    dashboard, '#/operators/guests');
+    dashboard, '#/operators/guest_import');
   await choose('FIRST,LAST,EMAIL,CELL,BIDNO\nBea,Holm,bea@example.org,555 0100,501\n'
     + 'Cy,Ott,,,502\nDi,Roe,di at home,,503\nBea,Holm,BEA@example.org,,504');
   await expectResults('Ready', 'Ready',
@@ -272,7 +272,7 @@ scenario('lots without a starting bid take that of the form', async (dashboard) 
 });
 
 scenario('a guest with a companion gets the account and its addresses', async (dashboard) => {
-  const { form, choose, press } = await importAt(dashboard, '#/operators/guests');
+  const { form, choose, press } = await importAt(dashboard, '#/operators/guest_import');
   await choose('Name,Email,Guest First Name,Guest Last Name,Address,City,State,Zip\n'
     + 'Eva Lind,eva@example.org,Max,Roth,4 Elm Road,Ashby,OR,97000');
   await form.getByRole('button', { name: 'Name: Eva Lind' }).click();

@@ -315,7 +315,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await correct({ kind: 'void_result' });
     await ann.shows('.purchases', 'The house owes you €36.00', 'your balance may change');
     await ann.shows('[data-kind="lost"]', 'Result voided');
-    await olga.go(staffPage('parcels'));
+    await olga.go(staffPage('checkout?show=send'));
     await olga.shows('.party-list', 'Ann', 'Check the postage');
     await openParcel('Ann');
     await olga.press('Check the postage');

@@ -114,7 +114,7 @@ test('who is coming', async (t) => {
   await t.test('the forms propose both ends, and move them with the event', async () => {
     const start = 60 * Math.floor(Date.now() / 60_000) + 30 * DAY;
     const setStart = async (time) => {
-      await desk.go(at('page'));
+      await desk.go(at('edit?show=page'));
       await desk.fill({ starts_at: localTimeOf(time) });
       await expectValue(desk.part('[name="ends_at"]'), localTimeOf(time + 5 * HOUR));
       await desk.press('Save');

@@ -121,7 +121,7 @@ test('an organiser sells tickets', async (t) => {
   await t.test('a new place offers a mail, which is sent after its preview', async () => {
     await operator.request('PUT', `/api/accounts/${ann.number}/email`,
       { email: 'ann@example.org' });
-    await olga.go(staffPage('page'));
+    await olga.go(staffPage('edit?show=page'));
     await olga.fill({ place: 'The Barn' });
     await olga.press('Save');
     await olga.press('Mail the guests');

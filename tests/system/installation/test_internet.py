@@ -101,21 +101,17 @@ class BelowAPath(SystemTest):
                 self.assertEqual(headers.get("x-content-type-options"), "nosniff")
                 self.assertEqual(headers.get("cache-control"), expected)
 
-    def test_the_cookie_has_a_prefix_and_one_without_it_works_until_the_sign_out(self):
+    def test_the_cookie_has_a_prefix_and_one_without_it_does_not_count_at_the_public_name(self):
         card, = cards(self.gavel, 1)
         answer = self.gavel.call("POST", "/api/sign_in", {"link": card["link"]}, service="frontend")
         name, secret = answer.headers["set-cookie"].split(";")[0].split("=")
         self.assertEqual(name, "__Secure-gavel")
-        for cookie in (name, "gavel"):
-            me = self.gavel.call("GET", "/api/me", None, {"Cookie": f"{cookie}={secret}"},
-                                 "frontend")
-            self.assertEqual(me.json["account"]["number"], card["number"])
-        connection = http.client.HTTPConnection(HOST, self.gavel.ports["frontend"])
-        self.addCleanup(connection.close)
-        connection.request("POST", "/api/sign_out", "{}", {"Cookie": f"gavel={secret}"})
-        deleted = connection.getresponse().headers.get_all("Set-Cookie")
-        self.assertEqual([one.partition("; HttpOnly")[0] for one in deleted],
-                         [f"{one}=; Path=/gavel; Max-Age=0" for one in (name, "gavel")])
+        for cookie, host, number in ((name, NAME, card["number"]), ("gavel", NAME, None),
+                                     ("gavel", "localhost", card["number"])):
+            for service in ("frontend", "gateway"):
+                me = self.gavel.call("GET", "/api/me", None,
+                                     {"Cookie": f"{cookie}={secret}", "Host": host}, service)
+                self.assertEqual((me.json["account"] or {}).get("number"), number)
 
 
 class Secret(SystemTest):

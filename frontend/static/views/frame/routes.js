@@ -14,36 +14,23 @@ import { likeliestSale } from './sale_field.js';
  */
 
 /**
- * Pages of earlier releases that are now a part of another page.
- * @type {Map<string, import('./staff_pages.js').Substitute>}
- */
-const MERGED = new Map([
-  ['charges', { key: 'checkout' }], ['parcels', { key: 'checkout', parameters: { show: 'send' } }],
-  ['page', { key: 'edit', parameters: { show: 'page' } }],
-]);
-
-/**
  * @param {string[]} path
  * @param {Model['identity']} identity
  * @returns {Route}
  */
 export function routeOf(path, identity) {
-  const parts = path.map((part) => MERGED.get(part)?.key ?? part);
-  const [first, second = '', third, fourth = ''] = parts;
-  const { parameters } = MERGED.get(path[3] ?? path[1]) ?? {};
+  const [first, second = '', third, fourth = ''] = path;
   if (first === 'sell') return { key: 'sell', saleId: undefined, rest: path.slice(1) };
   if (second === 'sales' && third === 'new') return { key: 'new', saleId: undefined, rest: [] };
   if (second === 'sales' && third !== undefined) {
     const isOfSale = Object.hasOwn(STAFF_PAGES, fourth) && STAFF_PAGES[fourth].group !== 'house';
     const saleId = third === NO_SALE ? null : third;
     const key = isOfSale ? fourth : 'overview';
-    return withSale({ key, saleId, rest: path.slice(4), parameters }, saleId);
+    return withSale({ key, saleId, rest: path.slice(4) }, saleId);
   }
-  const keys = Object.keys(STAFF_PAGES);
-  const key = keys.find((one) => STAFF_PAGES[one].former === second)
-    ?? keys.find((one) => one === second)
+  const key = Object.keys(STAFF_PAGES).find((one) => one === second)
     ?? ['sales', 'desk'].find((one) => STAFF_PAGES[one].may(identity)) ?? 'status';
-  return { key, saleId: undefined, rest: path.slice(2), parameters };
+  return { key, saleId: undefined, rest: path.slice(2) };
 }
 
 /**

@@ -24,7 +24,6 @@ import { RUNNING } from './sale_field.js';
  * @property {string[]} [states] an address without a sale leads to the newest sale in the first of
  *   these states that any sale has
  * @property {(sale: Api.Sale) => boolean} [fits] such sales come before all others in that choice
- * @property {string} [former] its address `#/operators/<former>`, if that is not its key
  * @property {boolean} [readsSale] a page of the house that shows figures of the chosen sale
  * @property {boolean} [isWide] it uses the whole window
  */
@@ -126,16 +125,16 @@ export const STAFF_PAGES = {
   },
   item_import: {
     name: texts.orders.import, view: 'ItemImportPage', styles: ['forms'], may: operator,
-    group: 'prepare', help: OF_GIFTS, under: 'items', former: 'items', states: COMING_FIRST,
+    group: 'prepare', help: OF_GIFTS, under: 'items', states: COMING_FIRST,
   },
   guests: {
     name: texts.guests.title, view: 'GuestsPage', styles: ['tables', 'cards', 'guests'], may: desk,
     group: 'prepare', help: OF_GUESTS, applies: isSale, withoutSale: 'guest_import',
-    former: 'guest_list', states: CLOSED_LAST,
+    states: CLOSED_LAST,
   },
   guest_import: {
     name: texts.importing.guests, view: 'GuestImportPage', styles: ['forms', 'cards'], may: desk,
-    group: 'prepare', help: OF_GUESTS, under: 'guests', former: 'guests', states: CLOSED_LAST,
+    group: 'prepare', help: OF_GUESTS, under: 'guests', states: CLOSED_LAST,
   },
   print: {
     name: texts.frame.print, view: 'PrintPage', styles: [], may: deskOrOpenMode, group: 'prepare',
