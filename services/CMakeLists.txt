@@ -40,7 +40,7 @@ gavel_library(gavel_auction MIXED FOLDER auction/api auction/api/invoices auctio
   auction/api/cards auction/api/codes LINKS gavel_auction_cards gavel_zones)
 
 gavel_library(gavel_accounts LIGHT FOLDER accounts accounts/alarms accounts/sign_in accounts/delivery accounts/mails
-  accounts/records accounts/release_0_2
+  accounts/records
   LINKS gavel_contract gavel_mail gavel_web gavel_zones)
 gavel_library(gavel_bidding NORMAL FOLDER bidding LINKS gavel_contract)
 gavel_library(gavel_history NORMAL FOLDER history LINKS gavel_contract)
@@ -58,20 +58,23 @@ gavel_library(gavel_gateway MIXED FOLDER gateway gateway/lots gateway/house gate
   LINKS gavel_contract gavel_documentation PkgConfig::webp PkgConfig::turbojpeg)
 
 # Only the libraries below put folders together.
-gavel_library(gavel_backup LIGHT FOLDER backup backup/origin backup/release_0_1
+gavel_library(gavel_backup LIGHT FOLDER backup backup/origin SOURCES importers/release_0_1/log.cpp
   LINKS gavel_auction_attachments gavel_raft_driver gavel_table_log_driver gavel_host
         PkgConfig::libarchive)
 gavel_library(gavel_node LIGHT FOLDER node
   LINKS gavel_auction gavel_backup gavel_gateway gavel_two_phase_driver)
-gavel_library(gavel_compatibility LIGHT FOLDER compatibility compatibility/release_0_1
-  LINKS gavel_auction gavel_raft_driver)
+# Without release_0_1/log.cpp, which is a part of gavel_backup because each uses the other.
+gavel_library(gavel_importers LIGHT FOLDER importers/release_0_2 importers/release_0_7
+  SOURCES importers/release_0_1/decisions.cpp importers/release_0_1/raft_messages.cpp
+          importers/release_0_1/transactions.cpp
+  LINKS gavel_accounts gavel_auction gavel_raft_driver)
 gavel_library(gavel_settings LIGHT FOLDER settings settings/house LINKS gavel_node gavel_accounts)
 gavel_library(gavel_backup_jobs LIGHT FOLDER backup/off_site backup/schedule backup/restore backup/volumes
   LINKS gavel_settings gavel_programs)
 gavel_library(gavel_setup LIGHT FOLDER setup LINKS gavel_backup_jobs)
 gavel_embed(gavel_catalogue gavel::demo ${PROJECT_SOURCE_DIR}/evaluation/catalogue *)
-gavel_library(gavel_runner LIGHT FOLDER runner runner/commands runner/data_guard runner/package
-  LINKS gavel_catalogue gavel_compatibility gavel_setup
+gavel_library(gavel_runner LIGHT FOLDER runner runner/commands runner/data_guard runner/package runner/ports
+  LINKS gavel_catalogue gavel_importers gavel_setup
         gavel_node gavel_accounts gavel_bidding gavel_history ${listed_services} gavel_frontend)
 target_compile_definitions(gavel_runner PUBLIC GAVEL_VERSION="${PROJECT_VERSION}")
 

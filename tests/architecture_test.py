@@ -14,7 +14,7 @@ Allowed includes:
     services/backup/  common, consensus, services/contract, services/auction, services/backup;
                       its folders in BACKUP_JOBS: services/settings as well
     services/node/    the same, services/gateway and services/node
-    services/compatibility/  common, consensus, services/contract, services/auction and itself
+    services/importers/  as services/backup, and services/accounts and itself
     services/settings/  as services/node, and services/accounts and itself
     services/setup/   the same, and itself
     services/runner/  everything but tests
@@ -33,6 +33,8 @@ also lists the exceptions. A part of the gateway includes no later one of GATEWA
 The folders of BACKUP_JOBS need the settings, and the settings need a node and the rest of
 services/backup. So a service includes them only from services/setup, from services/runner, or from
 their own or a higher layer of BACKUP_JOBS.
+
+Only IMPORTER_USERS, which start a process or read a stored log, include services/importers.
 
 A file of consensus/NAME is a driver file when it lies in a folder `driver` or when its name has one
 of the words in DRIVER_WORDS. Some libraries are used in one place only: see LIBRARY_HOMES.
@@ -67,6 +69,7 @@ MAX_UPWARD_INCLUDES = 10  # in the book
 DRIVER_WORDS = {"client", "driver", "handler", "service", "storage", "store", "transport"}
 AUCTION_LAYERS = ("rules", "book", "json", "proofs", "house", "attachments", "cards", "api")
 BACKUP_JOBS = {"off_site": 1, "schedule": 2, "restore": 3, "volumes": 3}  # folder and layer
+IMPORTER_USERS = ("services/runner/process", "services/backup/stored_log.cpp")
 GATEWAY_LAYERS = ("backend/", "requests/", "stream/", "routes/", "health/", "accounts/", "house/",
                   "lots/", "route_table.", "gateway_service.")
 
@@ -214,8 +217,8 @@ def allowed_folders(path: str) -> tuple[str, ...]:
                   "services/backup/")
         if parts[1] == "backup":
             return (*stored, "services/settings/") if parts[2] in BACKUP_JOBS else stored
-        if parts[1] == "compatibility":
-            return ("common/", "consensus/", "services/contract/", "services/auction/", own)
+        if parts[1] == "importers":
+            return (*stored, "services/accounts/", own)
         if parts[1] == "node":
             return (*stored, "services/gateway/", own)
         if parts[1] in ("settings", "setup"):
@@ -258,6 +261,9 @@ def include_law(path: str, text: str) -> Iterator[Offence]:
             yield Offence(path, line, f'"{name}": our files are named from the root, others in <>')
         elif bracket == "<" and ours:
             yield Offence(path, line, f"<{name}>: our own files stand in quotes")
+        elif name.startswith("services/importers/") and ".." not in name:
+            if not path.startswith(("services/importers/", *IMPORTER_USERS)):
+                yield Offence(path, line, f"only the start and the restore may include {name}")
         elif ours and (".." in name.split("/") or not name.startswith(allowed)):
             yield Offence(path, line, f"{path} must not include {name}")
         elif name.startswith(higher_layers(path)):
@@ -663,6 +669,14 @@ class TheRules(unittest.TestCase):
             ("services/runner/x.cpp", '"consensus/raft/y.h"', True),
             ("services/runner/x.cpp", '"frontend/y.h"', True),
             ("services/runner/x.cpp", '"tests/support/y.h"', False),
+            ("services/runner/process_services.cpp", '"services/importers/a/y.h"', True),
+            ("services/backup/stored_log.cpp", '"services/importers/a/y.h"', True),
+            ("services/backup/x.cpp", '"services/importers/a/y.h"', False),
+            ("services/runner/commands/x.cpp", '"services/importers/a/y.h"', False),
+            ("services/accounts/x.cpp", '"services/importers/a/y.h"', False),
+            ("services/importers/a/x.cpp", '"services/importers/a/y.h"', True),
+            ("services/importers/a/x.cpp", '"services/accounts/y.h"', True),
+            ("services/importers/a/x.cpp", '"services/runner/y.h"', False),
             ("frontend/x.h", '"frontend/y.h"', True),
             ("frontend/x.h", '"services/gateway/y.h"', False),
             ("evaluation/x.h", '"evaluation/y.h"', True),

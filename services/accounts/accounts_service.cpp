@@ -3,14 +3,12 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <optional>
-#include <string_view>
 #include <vector>
 
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
-#include "services/accounts/records/route_needs.h"
 #include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
@@ -20,9 +18,6 @@ namespace gavel::accounts {
 namespace {
 
 using nlohmann::json;
-
-// A request goes to another accounts service only once.
-constexpr const char* passed_on_header = "Gavel-Forwarded";
 
 std::vector<AccountNumber> read_numbers(const JSONRequest& request) {
     constexpr const char* malformed = "numbers must be accounts";
@@ -75,21 +70,19 @@ AuditRow read_audit_row(const json& object) {
 AccountsService::AccountsService(Host& host, ServiceClient& auctions, Options options)
     : JSONRequestHandler("accounts_service"),
       host_(host),
-      first_machine_(options.first_machine),
       await_settings_(std::move(options.await_settings)),
       trouble_(service(), "accounts", std::move(options.on_fatal)),
       store_(options.path),
       thread_(host.make_thread("accounts", {.max_queued = limits::max_queued_account_tasks})),
       disk_(host.loop(), *thread_, store_, trouble_),
-      older_(host.loop(), auctions, disk_, first_machine_ == nullptr, had_older_people_),
-      directory_(auctions, older_),
+      directory_(auctions),
       links_(host, options.secrets, "mailed links"),
       token_keeper_(options.mail_refresh_token ? std::make_unique<RefreshTokenKeeper>(
                                                      host, directory_, options.mail_refresh_token)
                                                : nullptr),
       mailer_(host, std::move(options.send_mail)),
       mails_(host, disk_, mailer_, options.secrets, std::exchange(stored_mails_, {})),
-      sign_in_({host, disk_, directory_, older_, links_, mails_, options.public_url,
+      sign_in_({host, disk_, directory_, links_, mails_, options.public_url,
                 options.secrets.front(), std::move(options.provider)}),
       pushes_({host, directory_, options.secrets.front(), options.push_contact,
                options.allow_private_endpoints}),
@@ -99,20 +92,24 @@ AccountsService::AccountsService(Host& host, ServiceClient& auctions, Options op
                         ? std::make_unique<AuditCopier>(host.loop(), disk_, options.other_machines)
                         : nullptr) {
     request_tasks().answer_unreadable_json_with(unreadable_answer);
-    route("GET", "/sign_in", needing(Need::people), &AccountsService::describe);
-    route("GET", "/names", needing(Need::people), &AccountsService::read_names);
-    route("PUT", "/names/<account>", needing(Need::people), &AccountsService::set_name);
-    route("DELETE", "/names/<account>", needing(Need::people), &AccountsService::erase_name);
-    route("PUT", "/names/<account>/address", needing(Need::people), &AccountsService::set_address);
+    route("GET", "/sign_in", internal(AnsweredBy::receiver), &AccountsService::describe);
+    route("GET", "/names", internal(AnsweredBy::receiver), &AccountsService::read_names);
+    route("PUT", "/names/<account>", internal(AnsweredBy::receiver), &AccountsService::set_name);
+    route("DELETE", "/names/<account>", internal(AnsweredBy::receiver),
+          &AccountsService::erase_name);
+    route("PUT", "/names/<account>/address", internal(AnsweredBy::receiver),
+          &AccountsService::set_address);
     route("POST", "/audit", internal(AnsweredBy::receiver), &AccountsService::add_to_audit_log);
     route("GET", "/audit", internal(AnsweredBy::receiver), &AccountsService::read_audit_log);
     route("GET", "/audit/rows", internal(AnsweredBy::receiver), &AccountsService::send_audit_rows);
-    route("GET", "/backup", needing(Need::people), &AccountsService::send_copy);
+    route("GET", "/backup", internal(AnsweredBy::receiver), &AccountsService::send_copy);
+    const Router::Decorator with_mail =
+        std::bind_front(&AccountsService::await_mail_settings, this);
     router().include(sign_in_.router());
+    router().decorate("POST", "/sign_in/mail", with_mail);
     router().include(pushes_.router());
-    router().include(deliveries_.router());
+    router().include(deliveries_.router(), with_mail);
     router().include(alarms_.router());
-    router().decorate_all(std::bind_front(&AccountsService::choose_machine, this));
     add_health_routes([this] {
         if (token_keeper_ && !token_keeper_->is_ready()) {
             return ready_unless("the mail server's token is not read from the log yet");
@@ -122,11 +119,9 @@ AccountsService::AccountsService(Host& host, ServiceClient& auctions, Options op
 }
 
 void AccountsService::start() {
-    older_.start();
     if (token_keeper_) token_keeper_->synchronize();
     deliveries_.start();
     if (audit_copier_) audit_copier_->start();
-    if (first_machine_ != nullptr) tasks_.add(follow_ways_of_first_machine());
     clock_ahead_s();  // later readings are compared with this first one
     tasks_.add(keep_deleting_expired());
 }
@@ -157,8 +152,6 @@ void AccountsService::append_to(MetricsPage& page) const {
     mails_.append_to(page);
 }
 
-// ---- Which machine answers ---------------------------------------------------------------------
-
 void AccountsService::handle(JSONRequest&& request, Responder respond) const {
     if (!request.is_from_service() && !is_health_check(request.path())) {
         return respond(JSONResponse::error(401, wrong_cluster_token));
@@ -166,74 +159,23 @@ void AccountsService::handle(JSONRequest&& request, Responder respond) const {
     JSONRequestHandler::handle(std::move(request), std::move(respond));
 }
 
-void AccountsService::choose_machine(const JSONRequest& request, const Responder& respond,
-                                     const Router::Route& next) {
-    if (next.policy.node == AnsweredBy::receiver) return next.answer(request, respond);
-    tasks_.add(answer_or_pass_on(request, respond, &next));
+void AccountsService::await_mail_settings(const JSONRequest& request, const Responder& respond,
+                                          const Router::Route& next) {
+    if (mailer_.has_server() || !await_settings_) return next.answer(request, respond);
+    tasks_.add(answer_with_settings(request, respond, &next));
 }
 
-Task<> AccountsService::answer_or_pass_on(JSONRequest request, Responder respond,
-                                          const Router::Route* next) {
-    const std::string_view need = next->policy.needs;
-    if (need == Need::mail_server && !mailer_.has_server() && await_settings_) {
-        const bool knows_settings = co_await task_from<bool>(await_settings_);
-        if (!knows_settings) {
-            co_return respond(JSONResponse::unavailable("the settings for mail are not known yet"));
-        }
-    }
-    const OlderPeopleMove::Place place = co_await older_.find_place();
-    const bool goes_on =
-        first_machine_ != nullptr && !request.header(passed_on_header) &&
-        (place == OlderPeopleMove::Place::first_machine || needs_first_machine(request, need));
-    if (!goes_on) co_return next->answer(request, respond);
-    ServiceRequest outgoing =
-        following(request, request.method(), request.target(), request.body());
-    outgoing.headers.set(passed_on_header, "1");
-    outgoing.takes_stream = true;
-    outgoing.timeout_ms = limits::mail_call_timeout_ms;
-    respond(co_await pass_on(*first_machine_, "accounts service of the first machine",
-                             std::move(outgoing)));
-}
-
-bool AccountsService::borrows(const char* way) const {
-    const json ways = borrowed_ways_.value("sign_in", json::array());
-    return std::find(ways.begin(), ways.end(), way) != ways.end();
-}
-
-bool AccountsService::needs_first_machine(const JSONRequest& request, std::string_view need) const {
-    if (need == Need::mail_server) return !mailer_.has_server() && borrows("email");
-    const json none;
-    const json& proof = need == Need::issuer_of_proof ? request.value() : none;
-    if (need == Need::provider || proof.contains("code")) {
-        return !sign_in_.has_provider() && borrows("provider");
-    }
-    // A link that release 0.2 has mailed.
-    return proof.contains("link") && borrows("email") &&
-           !MailedLink::read(text_member(proof, "sealed"), links_);
-}
-
-Task<> AccountsService::follow_ways_of_first_machine() {
-    constexpr std::int64_t again_ms = 5'000;
-    for (;;) {
-        ServiceRequest request = by_house("GET", "/sign_in");
-        request.headers.set(passed_on_header, "1");
-        const ServiceResult result = co_await first_machine_->call(std::move(request));
-        const bool has_answered = result.ok() && result.response.status == 200;
-        const json ways = has_answered ? try_parse_json(result.response.body) : json();
-        borrowed_ways_ = ways.is_object() ? ways : json::object();
-        co_await pause_ms(host_.loop(), again_ms);
-    }
+Task<> AccountsService::answer_with_settings(JSONRequest request, Responder respond,
+                                             const Router::Route* next) {
+    const bool knows_settings = co_await task_from<bool>(await_settings_);
+    if (knows_settings) co_return next->answer(request, respond);
+    respond(JSONResponse::unavailable("the settings for mail are not known yet"));
 }
 
 // ---- People ------------------------------------------------------------------------------------
 
 Task<Response> AccountsService::describe(JSONRequest request) {
     json answer = sign_in_.ways();
-    if (!mailer_.has_server() && borrows("email")) answer["sign_in"].push_back("email");
-    if (!sign_in_.has_provider() && borrows("provider")) {
-        answer["sign_in"].push_back("provider");
-        answer["provider"] = text_member(borrowed_ways_, "provider");
-    }
     const auto account = request.query_number("account", max_number).value_or(house_account);
     if (request.query("account")) {
         Holder holder;
@@ -295,11 +237,7 @@ Task<Response> AccountsService::set_address(JSONRequest request) {
 Task<Response> AccountsService::erase_name(JSONRequest request) {
     const AccountNumber account = account_of(request);
     co_await directory_.ask("DELETE", "/people/" + std::to_string(account), nullptr);
-    const Task<Response> erased = answer_from(disk_, [account](AccountsStore& store) {
-        store.older().erase_links_of(account);
-        return no_content();
-    });
-    co_return co_await erased;
+    co_return no_content();
 }
 
 // ---- The audit log and the file ----------------------------------------------------------------
@@ -358,7 +296,6 @@ Task<> AccountsService::keep_deleting_expired() {
             [now_us = host_.wall_clock_us(), ahead_s = clock_ahead_s()](AccountsStore& store) {
                 store.add_to_audit_log({}, now_us, ahead_s);
                 store.mails().delete_expired(now_us);
-                store.older().delete_expired(now_us);
                 return true;
             },
             [](const auto&, bool) {});

@@ -21,7 +21,6 @@
 #include "services/accounts/delivery/refresh_token_keeper.h"
 #include "services/accounts/records/accounts_store.h"
 #include "services/accounts/records/directory.h"
-#include "services/accounts/release_0_2/older_people_move.h"
 #include "services/accounts/sign_in/awaited_mails.h"
 #include "services/accounts/sign_in/sign_in_handler.h"
 #include "services/contract/stored_view.h"
@@ -52,7 +51,6 @@ namespace gavel::accounts {
 //   POST /audit {rows}; GET /audit/rows?after=    204; {rows, last} for another machine
 //   GET /backup                       a copy of the database, without deleted content
 //   /mails/server, /mails/test, /unsubscribe/<key>, /push, GET /audit: as below /api
-//   PUT /sign_in/<account>, POST /messages: for a cluster that still has release 0.2
 class AccountsService : public JSONRequestHandler {
   public:
     // Calls back with true once the process has read the settings of the house, or with false if it
@@ -68,9 +66,6 @@ class AccountsService : public JSONRequestHandler {
         std::optional<ProviderSettings> provider = std::nullopt;
         // The cluster's secret, and the one that it replaces or is replaced by.
         std::vector<std::string> secrets = {""};
-        // The one accounts service of release 0.2; null if it was this one. It gets the requests
-        // that need its people, or a mail server or provider that only its settings name.
-        ServiceClient* first_machine = nullptr;
         AuditCopier::Machines other_machines = nullptr;
         bool allow_private_endpoints = false;                        // of Web Push
         std::string push_contact = {};                               // see PushSender
@@ -87,9 +82,9 @@ class AccountsService : public JSONRequestHandler {
     void set_mail(Mailer::Send send, const std::shared_ptr<RefreshToken>& token,
                   std::string push_contact);
     void append_to(MetricsPage& page) const;
-    // A leader of release 0.2 has no outbox for mails. While one leads, this is true on the machine
-    // that has the people, so that its notifier sends them.
-    bool mails_for_leader() const { return first_machine_ == nullptr && older_.has_older_leader(); }
+    // For the start, which imports what release 0.2 has stored in the file.
+    AccountsDisk& disk() { return disk_; }
+    const Sealer& links() const { return links_; }
 
     void handle(JSONRequest&& request, Responder respond) const override;
     // Other machines know only the address of this machine's node, which must serve this route.
@@ -98,12 +93,10 @@ class AccountsService : public JSONRequestHandler {
   private:
     Task<> start_mail_in_next_turn();
 
-    void choose_machine(const JSONRequest& request, const Responder& respond,
-                        const Router::Route& next);
-    Task<> answer_or_pass_on(JSONRequest request, Responder respond, const Router::Route* next);
-    bool needs_first_machine(const JSONRequest& request, std::string_view need) const;
-    bool borrows(const char* way) const;
-    Task<> follow_ways_of_first_machine();
+    // For the routes that send messages, since the page Setup may have named the mail server.
+    void await_mail_settings(const JSONRequest& request, const Responder& respond,
+                             const Router::Route& next);
+    Task<> answer_with_settings(JSONRequest request, Responder respond, const Router::Route* next);
 
     Task<Response> describe(JSONRequest request);
     Task<Response> read_names(JSONRequest request);
@@ -120,17 +113,14 @@ class AccountsService : public JSONRequestHandler {
     std::int64_t clock_ahead_s();
 
     Host& host_;
-    ServiceClient* const first_machine_;
     const AwaitSettings await_settings_;
     WriteErrorReporter trouble_;
     AccountsStore store_;
     // Read before the thread uses the store.
-    const bool had_older_people_ = store_.older().has_people();
     std::vector<MailStore::Waiting> stored_mails_ = store_.mails().waiting();
     // Declared after everything that its tasks use, since its destructor runs all tasks.
     std::unique_ptr<Executor> thread_;
     AccountsDisk disk_;
-    OlderPeopleMove older_;
     Directory directory_;
     const Sealer links_;
     std::unique_ptr<RefreshTokenKeeper> token_keeper_;  // null without a refresh token
@@ -140,8 +130,7 @@ class AccountsService : public JSONRequestHandler {
     PushHandler pushes_;
     DeliveryHandler deliveries_;
     AlarmHandler alarms_;
-    const std::unique_ptr<AuditCopier> audit_copier_;          // null without other machines
-    nlohmann::json borrowed_ways_ = nlohmann::json::object();  // those of the first machine
+    const std::unique_ptr<AuditCopier> audit_copier_;  // null without other machines
     std::uint64_t audit_rows_ = 0;
     RetentionClock retention_clock_;
     Tasks tasks_;

@@ -32,10 +32,10 @@
 #include "services/auction/proofs/proof.h"
 #include "services/backup/backup_folder.h"
 #include "services/backup/early_events.h"
-#include "services/backup/release_0_1/log.h"
 #include "services/backup/restored_log.h"
 #include "services/backup/stored_people.h"
 #include "services/contract/limits.h"
+#include "services/importers/release_0_1/log.h"
 
 namespace gavel {
 namespace {

@@ -7,7 +7,7 @@
 //
 // One public route is not in this table: GET /metrics is answered by the port's own handler. If the
 // house requires accounts, only operators and auditors may read it
-// (services/runner/metrics_handler.h).
+// (services/runner/ports/metrics_handler.h).
 
 #include "services/gateway/route_table.h"
 

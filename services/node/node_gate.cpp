@@ -38,7 +38,6 @@ void NodeGate::pass(const JSONRequest& request, const Responder& respond,
         case AnsweredBy::node_with_leader: return read(request, respond, route);
         case AnsweredBy::leader:
         case AnsweredBy::confirmed_leader: return answer_at_leader(request, respond, route);
-        case AnsweredBy::equipped_machine: throw std::logic_error("nodes have equal equipment");
     }
 }
 

@@ -187,32 +187,30 @@ Task<> NotifierService::change_numbering() {
 
 // True once this machine has read from the log which notices are delivered. Starts that read when
 // it takes over from another machine.
-bool NotifierService::has_taken_over(TakeOver& state, bool is_its_turn) {
-    if (!is_its_turn) {
-        state = TakeOver::none;
-    } else if (state == TakeOver::none) {
-        tasks_.add(take_over(&state));
+bool NotifierService::has_taken_over() {
+    if (!options_.may_call_webhooks()) {
+        take_over_ = TakeOver::none;
+    } else if (take_over_ == TakeOver::none) {
+        tasks_.add(take_over());
     }
-    return state == TakeOver::done;
+    return take_over_ == TakeOver::done;
 }
 
-Task<> NotifierService::take_over(TakeOver* state) {
-    *state = TakeOver::under_way;
+Task<> NotifierService::take_over() {
+    take_over_ = TakeOver::under_way;
     const bool has_read = co_await registry_.try_refresh();
-    *state = has_read ? TakeOver::done : TakeOver::none;
+    take_over_ = has_read ? TakeOver::done : TakeOver::none;
     if (has_read) wake_senders();
 }
 
 bool NotifierService::may_call_webhooks() {
-    return has_taken_over(take_over_, options_.may_call_webhooks()) && !registry_.holds_messages();
+    return has_taken_over() && !registry_.holds_messages();
 }
 
 // An auction service that is out of reach may return from a restore. Mails and push messages cannot
 // be composed without it, so waiting for its feed costs nothing.
 bool NotifierService::may_send_mails() {
-    const bool stands_in = has_taken_over(mail_take_over_, options_.mails_for_leader());
-    return (may_call_webhooks() || stands_in) && !registry_.holds_messages() &&
-           follower_.connected();
+    return may_call_webhooks() && follower_.connected();
 }
 
 // Counting takes a disk access, so each page has the number of the page before.

@@ -33,8 +33,6 @@ struct NotifierOptions {
     // Several machines can have the same webhooks; one of them calls them.
     std::function<bool()> may_call_webhooks = [] { return true; };
     ServiceClient* accounts = nullptr;  // sends mails; borrowed
-    // This machine sends the mails although another one calls the webhooks.
-    std::function<bool()> mails_for_leader = [] { return false; };
 };
 
 // The notifier service makes notices for participants from the feed, and sends them to webhooks
@@ -75,8 +73,8 @@ class NotifierService : public JSONRequestHandler {
                                std::function<std::uint64_t(WebhookStore&)> queue);
 
     enum class TakeOver : std::uint8_t { none, under_way, done };
-    bool has_taken_over(TakeOver& state, bool is_its_turn);
-    Task<> take_over(TakeOver* state);
+    bool has_taken_over();
+    Task<> take_over();
     bool may_call_webhooks();
     bool may_send_mails();
     void wake_senders();
@@ -87,7 +85,6 @@ class NotifierService : public JSONRequestHandler {
     Host& host_;
     const NotifierOptions options_;
     TakeOver take_over_ = TakeOver::none;
-    TakeOver mail_take_over_ = TakeOver::none;  // see NotifierOptions::mails_for_leader
     bool is_changing_numbering_ = false;
     std::uint64_t pending_ = 0;         // notices for webhooks, at the last count
     std::int64_t last_webhook_id_ = 0;  // two webhooks can be added in the same millisecond

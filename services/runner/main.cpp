@@ -38,6 +38,7 @@
 #include "common/storage/files.h"
 #include "common/storage/sqlite.h"
 #include "common/web/trusted_client.h"
+#include "services/auction/api/bidder_tokens.h"
 #include "services/auction/book/command.h"
 #include "services/auction/proofs/proof_check.h"
 #include "services/backup/backup.h"
@@ -48,7 +49,6 @@
 #include "services/backup/schedule/backup_user.h"
 #include "services/backup/stored_log.h"
 #include "services/backup/volumes/restore_volumes.h"
-#include "services/compatibility/bidder_tokens.h"
 #include "services/contract/account.h"
 #include "services/contract/api/nearest_name.h"
 #include "services/gateway/accounts/credentials.h"
@@ -155,8 +155,7 @@ void print_token(const std::string& name, const std::string& seconds) {
         throw ConfigError("the lifetime of a token must be 1 to " + std::to_string(max_seconds) +
                           " seconds");
     }
-    std::cout << compatibility::make_bidder_token(key, name, wall_clock_us() / 1'000'000 + lasts)
-              << "\n";
+    std::cout << auction::make_bidder_token(key, name, wall_clock_us() / 1'000'000 + lasts) << "\n";
 }
 
 // `account` is house_account for the link of a new operator.
@@ -616,10 +615,9 @@ int run(std::vector<std::string> arguments) {
                   [&] { std::cout << run_members_command(members); });
     command->add_option("URL", members.url, "of any node, as in JOIN (the node of these settings)");
     auto* const remove = command->add_option("--remove", members.remove, "remove this member");
-    auto* const lead = command->add_option("--lead", members.lead, "make this member the leader");
-    command->add_option("--add", members.add, "admit a node that waits with RAFT_JOIN")
-        ->excludes(remove->type_name("ID"), lead->type_name("ID")->excludes(remove))
-        ->type_name("ID=URL");
+    command->add_option("--lead", members.lead, "make this member the leader")
+        ->type_name("ID")
+        ->excludes(remove->type_name("ID"));
     command->footer("It needs the cluster's secret: CLUSTER_TOKEN, or the DATA_DIR of a member.");
 
     bool replaces_log = false;
@@ -654,10 +652,6 @@ int run(std::vector<std::string> arguments) {
 
     app.footer(settings_help());  // after the commands, which would inherit it
 
-    // Earlier versions had options instead of these two commands.
-    if (!arguments.empty() && (arguments[0] == "--probe" || arguments[0] == "--replay")) {
-        arguments[0].erase(0, 2);
-    }
     std::reverse(arguments.begin(), arguments.end());  // as CLI11 expects them
     const std::vector<std::string> given = arguments;
     try {

@@ -333,10 +333,10 @@ void Process::listen(const JSONRequestHandler& handler, std::uint16_t port, Midd
         return page.text();
     };
     middlewares_.push_back(std::make_unique<Middleware>(std::move(parts)));
-    compatibility_handlers_.push_back(std::make_unique<compatibility::CompatibilityHandler>(
-        handler, !settings_.bidder_token_key.empty()));
-    metrics_handlers_.push_back(std::make_unique<MetricsHandler>(*compatibility_handlers_.back(),
-                                                                 auctions_client(), metrics));
+    token_handlers_.push_back(
+        std::make_unique<BidderTokenHandler>(handler, !settings_.bidder_token_key.empty()));
+    metrics_handlers_.push_back(
+        std::make_unique<MetricsHandler>(*token_handlers_.back(), auctions_client(), metrics));
     const std::size_t max_connections =
         std::max(limits::max_connections,
                  settings_.max_subscribers + limits::connections_beside_subscribers);

@@ -21,14 +21,15 @@
 #include "services/accounts/accounts_service.h"
 #include "services/auction/auction_service.h"
 #include "services/bidding/bidding_service.h"
-#include "services/compatibility/compatibility_handler.h"
-#include "services/compatibility/named_members.h"
-#include "services/compatibility/release_0_1/transactions.h"
 #include "services/gateway/gateway_service.h"
 #include "services/history/history_service.h"
+#include "services/importers/release_0_1/transactions.h"
+#include "services/importers/release_0_2/people_import.h"
+#include "services/importers/release_0_2/stored_links.h"
 #include "services/node/auction_node.h"
 #include "services/runner/leader_wait.h"
-#include "services/runner/metrics_handler.h"
+#include "services/runner/ports/bidder_token_handler.h"
+#include "services/runner/ports/metrics_handler.h"
 #include "services/settings/settings.h"
 
 namespace gavel {
@@ -172,7 +173,9 @@ class Process {
     std::unique_ptr<auction::AuctionService> auctions_in_memory_;
     std::unique_ptr<release_0_1::Transactions> older_transactions_;  // of auction_node_
     std::unique_ptr<history::HistoryService> history_;
+    std::unique_ptr<release_0_2::PeopleImport> people_import_;  // accounts_ calls through it
     std::unique_ptr<accounts::AccountsService> accounts_;
+    std::unique_ptr<release_0_2::StoredLinks> stored_links_;         // of accounts_
     std::map<Service, std::shared_ptr<JSONRequestHandler>> listed_;  // see ServiceRow::is_listed
     std::vector<Report> reports_without_port_;
     std::unique_ptr<bidding::BiddingService> bidding_;
@@ -184,9 +187,8 @@ class Process {
     std::unique_ptr<frontend::FrontendHandler> frontend_;
     std::unique_ptr<two_phase::CoordinatorService> coordinator_;
     std::vector<std::unique_ptr<two_phase::ParticipantHandler>> participants_;
-    std::unique_ptr<compatibility::NamedMembers> named_members_;
     std::vector<std::unique_ptr<BatchHandler>> batch_handlers_;
-    std::vector<std::unique_ptr<compatibility::CompatibilityHandler>> compatibility_handlers_;
+    std::vector<std::unique_ptr<BidderTokenHandler>> token_handlers_;
     std::vector<std::unique_ptr<MetricsHandler>> metrics_handlers_;
     std::unique_ptr<RateLimiter> limiter_;  // null: no limit
     UnreadResponses unread_answers_{loop_};

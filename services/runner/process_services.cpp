@@ -1,18 +1,16 @@
 // The members of Process that make its services. settings/service_table.h has their names and
 // addresses.
 
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <tuple>
 #include <utility>
 #include <vector>
 
 #include "common/logging/logging.h"
-#include "services/backup/release_0_1/log.h"
-#include "services/compatibility/bidder_tokens.h"
-#include "services/compatibility/release_0_1/raft_messages.h"
+#include "services/auction/api/bidder_tokens.h"
 #include "services/gateway/backend/presence.h"
+#include "services/importers/release_0_1/log.h"
+#include "services/importers/release_0_1/raft_messages.h"
+#include "services/importers/release_0_7/alive_mark.h"
 #include "services/notifier/notifier_service.h"
 #include "services/runner/machine.h"
 #include "services/runner/process.h"
@@ -22,16 +20,6 @@ namespace gavel {
 namespace {
 
 void report_nothing(MetricsPage&) {}
-
-// Releases 0.6 and 0.7 have set the time of this file while they served. Without it, the restart of
-// an upgrade would look like an outage since the last entry of the log. Returns Unix time, or 0.
-std::int64_t take_alive_mark_us(const std::string& data_dir) {
-    const std::string path = data_dir + "/alive";
-    struct stat file {};
-    if (::stat(path.c_str(), &file) != 0) return 0;
-    ::unlink(path.c_str());
-    return static_cast<std::int64_t>(file.st_mtime) * 1'000'000;
-}
 
 }  // namespace
 
@@ -89,7 +77,7 @@ void Process::make_auction_service() {
     auctions_in_memory_ = std::make_unique<auction::AuctionService>(
         host_, settings_.access, settings_.stripe, settings_.runs(Service::gateway));
     auctions_in_memory_->set_name_check(
-        compatibility::bidder_token_check(settings_.bidder_token_key, host_));
+        auction::bidder_token_check(settings_.bidder_token_key, host_));
     auto& handler = auctions_in_memory_->handler();
     two_phase::guard_participant_routes(handler);
     listen_to_services(handler, settings_.auction_port, report_of(*auctions_in_memory_));
@@ -111,30 +99,26 @@ void Process::make_auction_node() {
     };
     options.check_record = settings_.check_record;
     options.has_own_gateway = settings_.runs(Service::gateway);
-    if (setup_parts_) options.earlier_served_us = take_alive_mark_us(settings_.data_dir);
+    if (setup_parts_)
+        options.earlier_served_us = release_0_7::take_alive_mark_us(settings_.data_dir);
     options.stripe = settings_.stripe;
     options.access = settings_.access;
     options.ignores_other_clusters = settings_.is_new_house;
     options.images_path = settings_.data_dir + "/images.db";
     options.people_path = settings_.data_dir + "/people.db";
     options.max_image_bytes = settings_.max_image_bytes;
-    options.name_check = compatibility::bidder_token_check(settings_.bidder_token_key, host_);
+    options.name_check = auction::bidder_token_check(settings_.bidder_token_key, host_);
     options.on_setup = [this] {
         if (house_settings_) house_settings_->read_node();
     };
     options.on_open = [this] { find_older_transactions(); };
     auction_node_ = std::make_unique<AuctionNode>(host_, options);
-    if (!options.database) {
-        release_0_1::refuse_raft_messages(auction_node_->router(), loop_);
-        named_members_ =
-            std::make_unique<compatibility::NamedMembers>(host_, *auction_node_, settings_.raft);
-    }
+    if (!options.database) release_0_1::refuse_raft_messages(auction_node_->router(), loop_);
     listen_to_services(
         *auction_node_, settings_.raft.port,
         report_of(*auction_node_, {settings_.raft.log_path, settings_.raft.log_path + ".events",
                                    options.images_path, options.people_path}));
-    if (!named_members_ || !settings_.waits_to_be_added) return auction_node_->start();
-    named_members_->start_when_added([this] { auction_node_->start(); });
+    auction_node_->start();
 }
 
 void Process::find_older_transactions() {
@@ -186,12 +170,15 @@ void Process::make_accounts_service() {
     if (setup_parts_) {
         options.await_settings = [this](const auto& then) { house_settings_->when_known(then); };
     }
-    if (settings_.accounts_were_elsewhere && settings_.service == Service::all) {
-        options.first_machine = &client_for(nullptr, settings_.accounts_url);
-    }
     if (auction_node_) options.other_machines = [this] { return auction_node_->other_machines(); };
+    const bool is_first_machine =
+        !settings_.accounts_were_elsewhere || settings_.service != Service::all;
+    people_import_ =
+        std::make_unique<release_0_2::PeopleImport>(loop_, auctions_client(), is_first_machine);
     accounts_ =
-        std::make_unique<accounts::AccountsService>(host_, auctions_client(), std::move(options));
+        std::make_unique<accounts::AccountsService>(host_, *people_import_, std::move(options));
+    stored_links_ = std::make_unique<release_0_2::StoredLinks>(host_, *accounts_);
+    people_import_->start(accounts_->disk());
     if (auction_node_) auction_node_->serve(accounts_->route_for_machines());
     listen_to_services(*accounts_, settings_.accounts_port,
                        report_of(*accounts_, {view_path("accounts.db")}));
@@ -206,8 +193,7 @@ void Process::make_notifier_service() {
         .on_fatal = [this](const std::string& why) { end_at_once(why); },
         .allow_private_webhooks = settings_.webhook_allow_private,
         .may_call_webhooks = [this] { return !auction_node_ || auction_node_->leads(); },
-        .accounts = &client_for(accounts_.get(), settings_.accounts_url),
-        .mails_for_leader = [this] { return accounts_ && accounts_->mails_for_leader(); }};
+        .accounts = &client_for(accounts_.get(), settings_.accounts_url)};
     release_0_1::refuse_running(path);
     start_listed(Service::notifier,
                  std::make_shared<notifier::NotifierService>(host_, auctions, options), {path});

@@ -12,6 +12,7 @@
 #include "services/backup/backup.h"
 #include "services/backup/stored_log.h"
 #include "services/contract/limits.h"
+#include "services/settings/setting_table.h"
 
 namespace gavel::setting_readers {
 namespace {
@@ -90,6 +91,11 @@ void set_rate_limits(Settings& settings, RateLimit account) {
 }
 
 }  // namespace
+
+// TLS and URL never had an effect, and other programs use these names in the environment.
+void refuse_removed(const Environment& environment, Settings&) {
+    if (environment.find("RAFT_JOIN")) throw ConfigError(removal_of("RAFT_JOIN"));
+}
 
 void service(const SettingValue& in, Settings& to) {
     if (!in.is_set) return;
@@ -349,8 +355,6 @@ void settle_node(const Environment& environment, Settings& to) {
         to.raft.log_path = to.data_dir + "/raft.db";
         to.raft.is_dedicated = true;
     }
-    const bool has_accounts_url =
-        environment.find(row_of(Service::accounts).url_setting).has_value();
     if (!to.auction_database.empty()) {
         // The others find this process at the only address on which it listens, else at the one
         // from which it connects to the database.
@@ -360,7 +364,7 @@ void settle_node(const Environment& environment, Settings& to) {
             to.raft.advertised_url = "http://" + to.local_url(to.raft.port).authority();
         }
         to.accounts_were_elsewhere =
-            has_accounts_url &&
+            environment.find(row_of(Service::accounts).url_setting).has_value() &&
             to.accounts_url.authority() != to.local_url(to.accounts_port).authority();
     }
     if (!to.raft.join_url.empty()) {
@@ -368,9 +372,6 @@ void settle_node(const Environment& environment, Settings& to) {
             throw ConfigError("JOIN needs a log on disk; leave AUCTION_LOG unset");
         }
         to.accounts_were_elsewhere = true;
-        if (!has_accounts_url) {
-            to.accounts_url = {ServiceURL::parse(to.raft.join_url).host, to.accounts_port};
-        }
     }
 }
 

@@ -8,6 +8,8 @@
 
 namespace gavel::setting_readers {
 
+// Throws if the environment has a setting that was removed.
+void refuse_removed(const Environment& environment, Settings& to);
 void service(const SettingValue& in, Settings& to);
 void election_timeout(const SettingValue& in, Settings& to);
 void fast_failover(const SettingValue& in, Settings& to);

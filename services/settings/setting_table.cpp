@@ -82,6 +82,7 @@ std::vector<SettingRow> make_setting_table() {
 
     // Name, section of the help, help, default, reader, and the rule for the page Setup.
     // clang-format off
+    add(check_row(read::refuse_removed));
     add({"SERVICE", Topic::server, service_help(), described("all in one process"), read::service});
     add({"DATA_DIR", Topic::server,
          "folder of the databases, and of the settings from the page Setup", default_data_dir,
@@ -306,11 +307,6 @@ std::vector<SettingRow> make_setting_table() {
     add({"RAFT_PEERS", Service::raft_node,
          "all nodes, as in 1=http://raft_node_1:9001,2=http://raft_node_2:9001", none,
          read::peers});
-    add({"RAFT_JOIN", {Service::raft_node, 1},
-         "1: a new node, which waits until POST /raft/members adds it to the cluster of "
-         "RAFT_PEERS; JOIN does both steps", "0", [](In in, Settings& to) {
-             to.waits_to_be_added = in.flag() && to.raft.join_url.empty();
-         }});
     add(port_row(Service::raft_node, Service::raft_node, [](In in, Settings& to) {
         to.raft.port = in.port();
     }));
@@ -341,6 +337,17 @@ bool SettingRow::applies_to(Service running) const {
 const std::vector<SettingRow>& setting_table() {
     static const std::vector<SettingRow> table = make_setting_table();
     return table;
+}
+
+std::string removal_of(std::string_view name) {
+    constexpr std::pair<const char*, const char*> removed[] = {
+        {"RAFT_JOIN", "remove it, and start a node that is not a member yet with JOIN"},
+        {"TLS", "remove it, or use CLUSTER_TLS"},
+        {"URL", "remove it, or use PUBLIC_URL"}};
+    for (const auto& [setting, advice] : removed) {
+        if (name == setting) return std::string(setting) + " is no longer accepted: " + advice;
+    }
+    return "";
 }
 
 std::vector<const SettingRow*> settings_in_help_order() {

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -73,5 +74,8 @@ const std::vector<SettingRow>& setting_table();
 
 // The rows that have a name, in the order of the help.
 std::vector<const SettingRow*> settings_in_help_order();
+
+// For the name of a removed setting, a sentence that says what to use instead; otherwise "".
+std::string removal_of(std::string_view name);
 
 }  // namespace gavel

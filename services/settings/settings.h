@@ -112,7 +112,6 @@ struct Settings {  // NOLINT(clang-analyzer-optin.performance.Padding): ordered 
     // Of the auction service; a single machine is a group of one node. Without a log_path the log
     // is in memory.
     raft::NodeSettings raft;
-    bool waits_to_be_added = false;   // RAFT_JOIN
     bool is_new_house = false;        // NEW_HOUSE
     CoordinatorSettings coordinator;  // for Service::two_phase_coordinator only
 

@@ -77,10 +77,8 @@ SettingsFile parse_settings_file(std::string_view text, const std::string& path,
         const std::string name(without_outer_blanks(line.substr(0, equals)));
         if (equals == std::string_view::npos || !is_setting_name(name))
             throw ConfigError(place + " must be NAME=VALUE");
-        // Earlier releases started with these two unknown names, so such a file must still work.
-        if (name == "TLS" || name == "URL") {
-            file.doubts.push_back(place + ": there is no setting " + name + ", so it is ignored");
-            continue;
+        if (std::string removal = removal_of(name); !removal.empty()) {
+            throw ConfigError(removal.insert(0, place + ": "));
         }
         // An unknown name is an error, because ignoring a typo such as ACCES=accounts would let
         // everybody bid.

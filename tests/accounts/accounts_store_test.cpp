@@ -6,7 +6,6 @@
 
 #include "common/base/json.h"
 #include "services/contract/limits.h"
-#include "tests/support/files_with.h"
 #include "tests/support/temporary_directory.h"
 
 namespace gavel::accounts {
@@ -25,11 +24,12 @@ json rows_of(AccountsStore& store) {
     return parse_json(store.audit_page({.account = {}, .before = {}, .limit = 100}))["rows"];
 }
 
-// A file as release 0.2 wrote it (version 2), or an earlier build (version 1).
-void write_older_file(const std::string& path, int version) {
-    Database file(path);
-    file.execute(R"(
+// A file as a build before release 0.2 wrote it. tests/releases opens the files of the releases.
+TEST_CASE("a file of version 1 keeps its names and its audit log, and gets the new tables") {
+    const testing::TemporaryDirectory directory;
+    Database(directory.file("accounts.db")).execute(R"(
         PRAGMA application_id = 0x47564c41;
+        PRAGMA user_version = 1;
         CREATE TABLE meta(id INTEGER PRIMARY KEY CHECK(id = 1), log_id TEXT, idx INTEGER);
         INSERT INTO meta VALUES(1, '', 0);
         CREATE TABLE names(account INTEGER PRIMARY KEY, name TEXT NOT NULL);
@@ -41,52 +41,11 @@ void write_older_file(const std::string& path, int version) {
         INSERT INTO names VALUES(41, 'Ann'), (42, 'Zacharias');
         INSERT INTO audit VALUES(1, 0, 0, 41, '192.0.2.7', 'POST', '/api/auctions', 403, 3);
     )");
-    file.execute("PRAGMA user_version = " + std::to_string(version));
-    if (version == 1) return;
-    file.execute(OlderTables::tables_of_release);
-    file.execute(R"(
-        INSERT INTO emails VALUES(41, 'ann@example.org', 0, 'k41'), (7, 'bob@example.org', 1, 'k7');
-        INSERT INTO subjects VALUES('https://login.example.org ann', 41);
-        INSERT INTO passkeys VALUES('a2V5', 41, x'00ff', 5, 6);
-    )");
-}
-
-TEST_CASE("a file of version 1 keeps its names and its audit log, and gets the new tables") {
-    const testing::TemporaryDirectory directory;
-    write_older_file(directory.file("accounts.db"), 1);
     AccountsStore store(directory.file("accounts.db"));
-    CHECK(store.older().people().at(41) == json{{"name", "Ann"}});
+    CHECK(store.file().database().query_text(
+              "SELECT person FROM older_people WHERE account = 41") == R"({"name":"Ann"})");
     CHECK(rows_of(store)[0]["count"] == 3);
     CHECK(store.mails().take_quota("ann", "192.0.2.7", noon_us) == MailStore::Quota::granted);
-}
-
-TEST_CASE("the tables of release 0.2 become one person for each account") {
-    const testing::TemporaryDirectory directory;
-    write_older_file(directory.file("accounts.db"), 2);
-    AccountsStore store(directory.file("accounts.db"));
-    const auto& people = store.older().people();
-    CHECK(people.size() == 3);
-    CHECK(people.at(7) == json{{"email", "bob@example.org"}, {"key", "k7"}});
-    CHECK(people.at(41) == parse_json(R"({"name":"Ann","email":"ann@example.org","key":"k41",
-        "quiet":true,"subjects":{"https://login.example.org ann":true},
-        "passkeys":{"a2V5":{"key":"00ff","created_us":5,"challenge_us":6}}})"));
-}
-
-TEST_CASE("an erased name of release 0.2 is in no file, although the database is open") {
-    const testing::TemporaryDirectory directory;
-    write_older_file(directory.file("accounts.db"), 2);
-    AccountsStore store(directory.file("accounts.db"));
-    OlderTables& older = store.older();
-    older.answer({"PATCH", "/people/42", R"({"patch":{"name":"Zacharias the Second"}})"});
-    CHECK_FALSE(testing::files_with("Zacharias", directory).empty());
-    for (int repeat = 0; repeat < 2; ++repeat) {
-        CHECK(older.answer({"DELETE", "/people/42"}).status == 204);
-        CHECK(testing::files_with("Zacharias", directory) == "");
-    }
-    CHECK(older.people().at(41).at("name") == "Ann");
-    older.erase_people();
-    CHECK_FALSE(older.has_people());
-    CHECK(testing::files_with("ann@example.org", directory) == "");
 }
 
 TEST_CASE("equal requests of one minute are one row with a count") {

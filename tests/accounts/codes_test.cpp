@@ -118,8 +118,8 @@ TEST_CASE("codes: nothing is logged before the right code, which works once with
 
 TEST_CASE("codes: strangers, guests and the staff get the same responses, but the staff no code") {
     ServedCodes s;
-    s.ask(204, "PUT", "/sign_in/7", {{"email", "guest@example.org"}});
-    s.ask(204, "PUT", "/sign_in/8", {{"email", "clerk@example.org"}});
+    s.set_email(7, "guest@example.org");
+    s.set_email(8, "clerk@example.org");
     s.apply(auction::SetAccount{8, Role::clerk});
     std::size_t count = 0;
     for (const char* email : {"new@example.org", "guest@example.org", "clerk@example.org"}) {

@@ -82,6 +82,17 @@ struct ServedAccounts {
         return answer->body().empty() ? json() : parse_json(answer->body());
     }
 
+    // As if the person had signed up with this address.
+    void set_email(AccountNumber account, const std::string& email) {
+        const json change{{"patch", {{"email", email}, {"key", "key" + std::to_string(account)}}}};
+        const auto answer =
+            testing::ask(auctions.handler(), "PATCH", "/people/" + std::to_string(account),
+                         json_text(change), {{caller_header, "house"}});
+        scheduler.run_ready();
+        scheduler.run_until([&] { return answer->arrived; });
+        REQUIRE(answer->status() == 200);
+    }
+
     // The secret of the link in the mail number `count`.
     std::string secret_of_mail(std::size_t count) {
         scheduler.run_until([&] { return mails.size() >= count; });

@@ -48,7 +48,7 @@ TEST_CASE("two links to a new address make one account, also if they are used at
 
 TEST_CASE("a link works at another machine, and not after a restore") {
     ServedAccounts s;
-    s.ask(204, "PUT", "/sign_in/7", {{"email", "bob@example.org"}});
+    s.set_email(7, "bob@example.org");
     for (int i = 0; i < 2; ++i) s.ask(202, "POST", "/sign_in/mail", {{"email", "bob@example.org"}});
     const json first = s.link_proof(s.secret_of_mail(1));
     const json second = s.link_proof(s.secret_of_mail(2));
@@ -94,7 +94,7 @@ TEST_CASE("a link expires after 15 minutes") {
 
 TEST_CASE("an account gets an address once its link was used, but never that of another account") {
     ServedAccounts s;
-    s.ask(204, "PUT", "/sign_in/7", {{"email", "Bob@example.org"}});
+    s.set_email(7, "Bob@example.org");
     const auto request = [&](const char* email) {
         s.ask(202, "POST", "/sign_in/mail", {{"email", email}, {"account", 42}});
     };
@@ -264,7 +264,7 @@ TEST_CASE("a response that is not for this site, this moment and this key gets 4
 TEST_CASE("deleting an account deletes its address and its passkeys") {
     ServedAccounts s;
     const Device device;
-    s.ask(204, "PUT", "/sign_in/42", {{"email", "ann@example.org"}});
+    s.set_email(42, "ann@example.org");
     s.ask(204, "PATCH", "/sign_in/42",
           {{"passkeys", {{"a2V5", device.answer("webauthn.create", s.challenge())}}}});
     s.apply(auction::SetAccount{42, std::nullopt, AccountState::deleted});
@@ -274,6 +274,18 @@ TEST_CASE("deleting an account deletes its address and its passkeys") {
                {"email", nullptr},
                {"messages", false},
                {"passkeys", json::object()}});
+}
+
+TEST_CASE("the book learns that a record has no name, although its entry did not say so") {
+    ServedAccounts s;
+    const auto& accounts = s.auctions.house().live().book().accounts();
+    s.ask(204, "PUT", "/names/7/address", {{"address", "6 Hill Road"}});
+    // As the entries up to release 0.5, this one lacks `lacks_name`.
+    auction::ChangePeople older{accounts.people_version()};
+    older.changes.push_back({.account = 8, .record = accounts.find(7)->record});
+    s.apply(older);
+    REQUIRE(accounts.find(8)->has_name());
+    s.scheduler.run_until([&] { return !accounts.find(8)->has_name(); });
 }
 
 }  // namespace

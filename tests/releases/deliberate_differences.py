@@ -30,6 +30,11 @@ DELIBERATE = [
                r"gateway GET /api/setup json\.backup: was None, is \{.*/scheduled-backup'",
                oldest="0.5"),
 
+    *(Deliberate("0.8", "Adding a node", removed, oldest="0.7") for removed in (
+        "setting RAFT_JOIN: is missing", "option --add of members: is missing")),
+    Deliberate("0.8", "Leftovers of earlier releases",
+               r"metric gavel_messages_lost_total at gateway: ", oldest="0.7"),
+
     # A falling price goes back by the time for which the folder was not open.
     Deliberate("0.8", "Outages", r"webhook message auction\.extended: is new: ", after_s=7_200),
 

@@ -65,6 +65,9 @@ class Interface(SystemTest):
         self.assertLessEqual({"SERVICE", "DATA_DIR", "RATE_LIMIT_BURST"}, recorded)
         self.assert_no_differences(lambda _: (
             Difference(f"setting {name}", "is missing") for name in recorded - now))
+        for name in recorded - now:
+            ended = run_gavel("status", environment={name: "1"}, cwd=self.folder)
+            self.assertIn(f"{name} is no longer accepted: ", ended.stderr)
         file = self.folder / "gavel.conf"  # an unknown name in it ends the start
         file.write_text("".join(f"{name}=\n" for name in (recorded & now) - {"SETTINGS_FILE"}))
         self.platform(environment={"SETTINGS_FILE": str(file)})

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""The upgrade of data of release 0.1 survives kills and full disks, and completes its transactions.
-Files of an unknown version are refused."""
+"""The upgrade of data of releases 0.1 and 0.2 survives kills and full disks, and completes the
+transactions of 0.1. Files of an unknown version are refused."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from recording.webhooks import ABSENT_RECEIVERS, messages_of, receivers
 
 from harness.command import replayed, run_gavel
 from harness.faults import CheckedTest
-from harness.gavel_process import EXECUTABLE
+from harness.gavel_process import CLUSTER, EXECUTABLE
 from harness.http_client import is_ready
 from harness.postgres import PostgresServer
 from harness.program import main
@@ -47,10 +47,13 @@ def sizes_in(folder):
 
 
 class Upgrade(CheckedTest):
+    release = "0.1"
+
     def open(self, name, seconds_later=10):
         self.allow_fault(*ABSENT_RECEIVERS)
-        self.recording = read_json(RELEASES / f"0.1/{name}.json.xz")
-        return open_folder(EXECUTABLE, RELEASES / f"0.1/{name}.tar.xz", self.recording["setup"],
+        self.recording = read_json(RELEASES / self.release / f"{name}.json.xz")
+        archive = RELEASES / self.release / f"{name}.tar.xz"
+        return open_folder(EXECUTABLE, archive, self.recording["setup"],
                            self.recording["time"] + seconds_later)
 
     def recorded(self, path):
@@ -141,6 +144,86 @@ class Interruptions(Upgrade):
             self.assertEqual([line for line in refusals if "damaged" in line or "away" in line], [])
             gavel.start()
             self.assert_whole(gavel)
+
+
+class People(Upgrade):
+    release = "0.2"
+    copied = "are on all nodes now"
+
+    def assert_people_are_whole(self, gavel):
+        def people(accounts):
+            return [[account.get(member) for member in ("number", "name", "email", "passkeys")]
+                    for account in accounts if account]
+
+        reads = [read for read in self.recording["reads"] if read["request"]["path"] == "/api/me"]
+        self.assertEqual(people(send(gavel, read["request"]).json.get("account") for read in reads),
+                         people(read["response"]["json"].get("account") for read in reads))
+        found = gavel.call("POST", "/people/find",
+                           {"identity": "subject https://login.example.org 42"}, CLUSTER,
+                           "auction_service")
+        self.assertEqual(found.json["person"]["name"], "Bidder Zoë")
+        self.assertEqual(self.files_with(gavel, "Bidder Zoë"), [])
+
+    def files_with(self, gavel, text):
+        return [path.name for path in gavel.folder.glob("data/accounts.db*")
+                if text.encode() in path.read_bytes()]
+
+    def test_a_kill_after_any_change_of_the_folder_loses_nobody(self):
+        """Each copy of the folder is killed one change later than the one before. The count begins
+        when accounts.db is first written."""
+        stages = set()
+        for changes in range(1, 200, 2):
+            with self.open("machine") as gavel:
+                data = gavel.folder / "data"
+                process = start_without_waiting(gavel)
+                deadline_s = time.monotonic() + limit_s(30)
+                last = {}
+                while changes > 0 and self.copied not in process.log():
+                    self.assertTrue(process.running, process.last_log_lines())
+                    self.assertLess(time.monotonic(), deadline_s)
+                    now = sizes_in(data)
+                    changes -= now != last and now.get("accounts.db-wal", 0) > 0
+                    last = now
+                process.kill()
+                stages.add(bool(self.files_with(gavel, "Bidder Zoë")))
+                gavel.start()
+                self.assert_people_are_whole(gavel)
+            if changes > 0:
+                break
+        self.assertEqual(stages, {True, False})
+
+    def test_a_repeated_copy_does_not_undo_later_changes(self):
+        """As after a kill between the copy and the erasure."""
+        with self.open("machine") as gavel:
+            file = gavel.folder / "data/accounts.db"
+            before = file.read_bytes()
+            gavel.start()
+            renamed = send(gavel, request("PATCH", "/api/accounts/8", {"name": "Renamed"}, ADMIN))
+            self.assertEqual(renamed.status, 200)
+            gavel.stop()
+            remove_databases(file.parent, file.name)
+            file.write_bytes(before)
+            gavel.start()
+            self.assertEqual(self.read(gavel, "/api/accounts/8")["account"]["name"], "Renamed")
+            self.assertEqual(self.files_with(gavel, "Bidder Zoë"), [])
+
+    def test_a_stored_link_works_once_and_its_address_is_erased_with_its_account(self):
+        with self.open("machine") as gavel:
+            [sent] = [write["request"] for write in self.recording["writes"]
+                      if "/in/mail_" in str(write["request"]["body"])]
+            gavel.start()
+            number = send(gavel, sent).json["account"]["number"]
+            self.assertEqual(send(gavel, sent).code, "link_used")
+            self.assertNotEqual(self.files_with(gavel, "waiting@example.org"), [])
+            erasure = request("DELETE", f"/api/accounts/{number}", None, ADMIN)
+            self.assertLess(send(gavel, erasure).status, 300)
+            self.assertEqual(self.files_with(gavel, "waiting@example.org"), [])
+
+    def test_the_address_of_an_expired_link_is_erased(self):
+        with self.open("machine", 3_600) as gavel:
+            self.assertNotEqual(self.files_with(gavel, "waiting@example.org"), [])
+            gavel.start()
+            wait_for(lambda: not self.files_with(gavel, "waiting@example.org"), 10, "it is erased")
 
 
 class Refusals(Upgrade):

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <string>
+#include <utility>
 
 #include "services/settings/settings.h"
 
@@ -23,11 +24,12 @@ TEST_CASE("settings file: a comment after a value is no part of it") {
     CHECK(parsed("DATA_DIR= # none").values.at("DATA_DIR").empty());
 }
 
-TEST_CASE("settings file: unknown names that earlier releases accepted are reported and ignored") {
-    const SettingsFile file = parsed("TLS=require\nURL=https://auctions.example.org");
-    CHECK(file.values.empty());
-    REQUIRE(file.doubts.size() == 2);
-    CHECK(file.doubts[0].ends_with("line 1: there is no setting TLS, so it is ignored"));
+TEST_CASE("settings file: a removed setting is refused, and its successor is named") {
+    for (const auto& [line, successor] :
+         {std::pair("TLS=require", "CLUSTER_TLS"), std::pair("URL=http://localhost", "PUBLIC_URL"),
+          std::pair("RAFT_JOIN=1", "with JOIN")}) {
+        CHECK_THROWS_WITH_AS(parsed(line), doctest::Contains(successor), ConfigError);
+    }
 }
 
 TEST_CASE("settings file: a # in quotes or within a word belongs to the value") {

@@ -46,8 +46,6 @@ enum class AnsweredBy : std::uint8_t {
     leader,
     // The leader, and only after a majority has confirmed it.
     confirmed_leader,
-    // A machine that provides the resource in RoutePolicy::needs.
-    equipped_machine,
 };
 
 // Which limit of its client a request counts against (server/client_limits.h).
@@ -67,9 +65,6 @@ struct RoutePolicy {
     Audit audit;
     AnsweredBy node;
     ClientLimit limit;
-    // For AnsweredBy::equipped_machine: the resource that the route requires. Each service defines
-    // its own names for resources.
-    std::string_view needs;
     // A node may forward the request twice, although it has no idempotency key.
     bool is_idempotent = false;
 };

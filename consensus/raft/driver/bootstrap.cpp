@@ -175,7 +175,7 @@ void Bootstrap::finish_if_complete() {
 // ---- joining -----------------------------------------------------------------------------------
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(JoinRequest, disk_id, cluster_id, url, port,
-                                                asked_url, node_id)
+                                                asked_url)
 
 nlohmann::json JoinRequest::to_json() const {
     return *this;

@@ -99,7 +99,6 @@ struct JoinRequest {
     std::uint16_t port = 0;
     // The URL of the asked node. A machine that was alone learns its own address from it.
     std::string asked_url;
-    NodeId node_id = no_node;  // that an operator has chosen; no_node: the cluster chooses
 
     nlohmann::json to_json() const;
     // Throws std::runtime_error for invalid JSON.

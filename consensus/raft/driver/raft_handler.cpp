@@ -294,7 +294,7 @@ void RaftHandler::add_or_move(const JoinRequest& request, const Responder& respo
     const auto change =
         member != nullptr
             ? MembershipChange{MembershipChange::Kind::set_address, member->id, address}
-            : MembershipChange{MembershipChange::Kind::add_learner, request.node_id, address};
+            : MembershipChange{MembershipChange::Kind::add_learner, no_node, address};
     change_members(change, respond, [this, request, respond] { confirm_member(request, respond); });
 }
 
@@ -305,7 +305,6 @@ void RaftHandler::confirm_member(const JoinRequest& request, const Responder& re
         return;
     }
     service_logger("raft")->info("node {} at {} belongs to the cluster", member->id, request.url);
-    if (request.node_id != no_node) return respond(members_response(200));
     respond(
         JSONResponse(200, {{"node_id", member->id}, {"cluster_id", node_.identity().cluster_id}}));
 }

@@ -9,7 +9,6 @@
 #include "services/accounts/delivery/draft.h"
 #include "services/accounts/mails/mails.h"
 #include "services/accounts/mails/recipient.h"
-#include "services/accounts/records/route_needs.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 
@@ -49,13 +48,14 @@ Response reminded(const std::vector<AccountNumber>& accounts) {
 DeliveryHandler::DeliveryHandler(Parts parts)
     : JSONRequestHandler("accounts_service"), parts_(std::move(parts)) {
     request_tasks().answer_unreadable_json_with(unreadable_answer);
-    route("POST", "/mails", needing(Need::mail_server), &DeliveryHandler::deliver_mail);
-    route("POST", "/pushes", needing(Need::people), &DeliveryHandler::deliver_push);
-    route("GET", "/mails/server", needing(Need::mail_server), &DeliveryHandler::describe_server);
-    route("POST", "/mails/test", needing(Need::mail_server), &DeliveryHandler::send_test);
-    route("POST", "/mails/reminders", needing(Need::mail_server), &DeliveryHandler::remind);
-    route("POST", "/mails/reachable", needing(Need::mail_server), &DeliveryHandler::list_reachable);
-    route("POST", "/messages", needing(Need::people), &DeliveryHandler::take_older_messages);
+    route("POST", "/mails", internal(AnsweredBy::receiver), &DeliveryHandler::deliver_mail);
+    route("POST", "/pushes", internal(AnsweredBy::receiver), &DeliveryHandler::deliver_push);
+    route("GET", "/mails/server", internal(AnsweredBy::receiver),
+          &DeliveryHandler::describe_server);
+    route("POST", "/mails/test", internal(AnsweredBy::receiver), &DeliveryHandler::send_test);
+    route("POST", "/mails/reminders", internal(AnsweredBy::receiver), &DeliveryHandler::remind);
+    route("POST", "/mails/reachable", internal(AnsweredBy::receiver),
+          &DeliveryHandler::list_reachable);
 }
 
 void DeliveryHandler::start() {
@@ -159,22 +159,6 @@ Task<Response> DeliveryHandler::remind(const JSONRequest& request) {
 
 Task<Response> DeliveryHandler::list_reachable(JSONRequest request) {
     co_return reminded(co_await find_reachable(debtors_in(request)));
-}
-
-// Handles messages from a gateway of release 0.2. Only the payment reminders are queued, since the
-// outbox derives all other messages from the log.
-Task<Response> DeliveryHandler::take_older_messages(JSONRequest request) {
-    mailer();
-    std::vector<AccountNumber> debtors;
-    try {
-        for (const json& message : request.object().at("messages")) {
-            if (message.at("kind") == "unpaid") debtors.push_back(message.at("account"));
-        }
-    } catch (const json::exception&) {
-        throw bad_request("messages must be a list of messages");
-    }
-    co_await queue_reminders(std::move(debtors), "");
-    co_return no_content();
 }
 
 Task<std::vector<AccountNumber>> DeliveryHandler::find_reachable(

@@ -50,7 +50,6 @@ class DeliveryHandler : public JSONRequestHandler {
     Mail compose(const Draft& draft, const House& house) const;
 
     Task<Response> remind(const JSONRequest& request);
-    Task<Response> take_older_messages(JSONRequest request);
     // Answers like remind(), but queues nothing.
     Task<Response> list_reachable(JSONRequest request);
     Task<std::vector<AccountNumber>> find_reachable(std::vector<AccountNumber> accounts);

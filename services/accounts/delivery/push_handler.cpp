@@ -13,7 +13,6 @@
 #include "common/logging/logging.h"
 #include "services/accounts/mails/recipient.h"
 #include "services/accounts/records/accounts_store.h"
-#include "services/accounts/records/route_needs.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/notice.h"
@@ -100,9 +99,9 @@ void log_push_failure(AccountNumber account, const WebURL& endpoint, const WebRe
 PushHandler::PushHandler(Parts parts)
     : JSONRequestHandler("accounts_service"), parts_(std::move(parts)), key_(parts_.secret) {
     request_tasks().answer_unreadable_json_with(unreadable_answer);
-    route("GET", "/push", needing(Need::people), &PushHandler::describe);
-    route("PUT", "/push/<account>", needing(Need::people), &PushHandler::subscribe);
-    route("DELETE", "/push/<account>", needing(Need::people), &PushHandler::unsubscribe);
+    route("GET", "/push", internal(AnsweredBy::receiver), &PushHandler::describe);
+    route("PUT", "/push/<account>", internal(AnsweredBy::receiver), &PushHandler::subscribe);
+    route("DELETE", "/push/<account>", internal(AnsweredBy::receiver), &PushHandler::unsubscribe);
 }
 
 bool PushHandler::has_browsers(const Holder& holder) {

@@ -32,6 +32,68 @@ constexpr const char* names_and_audit_schema = R"(
     CREATE INDEX audit_by_account ON audit(account, seq);
 )";
 
+constexpr const char* sign_in_tables = R"(
+    CREATE TABLE emails(
+        account INTEGER PRIMARY KEY,
+        email TEXT NOT NULL UNIQUE COLLATE NOCASE,
+        gets_messages INTEGER NOT NULL DEFAULT 1,
+        unsubscribe_key TEXT NOT NULL UNIQUE DEFAULT (lower(hex(randomblob(16))))
+    );
+    CREATE TABLE messages(
+        account INTEGER NOT NULL,
+        auction_id INTEGER NOT NULL,
+        kind TEXT NOT NULL,
+        time_us INTEGER NOT NULL,
+        PRIMARY KEY(account, auction_id, kind)
+    ) WITHOUT ROWID;
+    CREATE TABLE subjects(subject TEXT PRIMARY KEY, account INTEGER NOT NULL);
+    CREATE INDEX subjects_by_account ON subjects(account);
+    CREATE TABLE mailed_links(
+        sha256 TEXT PRIMARY KEY,
+        email TEXT NOT NULL COLLATE NOCASE,
+        account INTEGER NOT NULL,
+        client TEXT,  -- NULL: the link is in a message, which nobody has requested
+        created_us INTEGER NOT NULL,
+        expires_us INTEGER NOT NULL,
+        cookie TEXT NOT NULL
+    );
+    CREATE INDEX mailed_links_by_time ON mailed_links(created_us);
+    CREATE INDEX mailed_links_by_email ON mailed_links(email);
+    CREATE INDEX mailed_links_by_client ON mailed_links(client);
+    CREATE TABLE passkeys(
+        id TEXT PRIMARY KEY,
+        account INTEGER NOT NULL,
+        public_key BLOB NOT NULL,
+        created_us INTEGER NOT NULL,
+        challenge_us INTEGER NOT NULL
+    );
+    CREATE INDEX passkeys_by_account ON passkeys(account);
+)";
+
+// services/importers/release_0_2 empties `older_people` and `mailed_links`.
+// json_patch() leaves out members that are null.
+constexpr const char* joined_people = R"(
+    CREATE TABLE older_people(account INTEGER PRIMARY KEY, person TEXT NOT NULL);
+    INSERT INTO older_people
+    SELECT account, json_patch('{}', json_object(
+        'name', name, 'email', email, 'key', unsubscribe_key,
+        'quiet', iif(gets_messages = 0, json('true'), NULL),
+        'subjects', json(nullif((SELECT json_group_object(subject, json('true')) FROM subjects
+                                 WHERE account = known.account), '{}')),
+        'passkeys', json(nullif((SELECT json_group_object(id, json_object(
+                                     'key', lower(hex(public_key)), 'created_us', created_us,
+                                     'challenge_us', challenge_us))
+                                 FROM passkeys WHERE account = known.account), '{}'))))
+    FROM (SELECT account FROM names UNION SELECT account FROM emails
+          UNION SELECT account FROM subjects UNION SELECT account FROM passkeys) AS known
+    LEFT JOIN names USING (account) LEFT JOIN emails USING (account);
+    DROP TABLE names;
+    DROP TABLE emails;
+    DROP TABLE subjects;
+    DROP TABLE passkeys;
+    DROP TABLE messages;
+)";
+
 // Requests that set different values are different rows.
 constexpr const char* audit_with_changes = R"(
     ALTER TABLE audit RENAME TO older_audit;
@@ -57,13 +119,11 @@ constexpr const char* audit_with_changes = R"(
 // A new file takes the same steps as an old one.
 ViewFile::Format format() {
     const std::string to_version_3 =
-        std::string(OlderTables::conversion) + MailStore::schema + audit_with_changes;
+        std::string(joined_people) + MailStore::schema + audit_with_changes;
     return {
         .schema = {.application_id = 0x47564c41,  // "GVLA"
-                   .migrations = {.oldest_version = 1,
-                                  .steps = {OlderTables::tables_of_release, to_version_3}}},
-        .tables =
-            std::string(names_and_audit_schema) + OlderTables::tables_of_release + to_version_3,
+                   .migrations = {.oldest_version = 1, .steps = {sign_in_tables, to_version_3}}},
+        .tables = std::string(names_and_audit_schema) + sign_in_tables + to_version_3,
         .check = "SELECT max(seq) FROM audit",
         .name = "accounts",
         .when_lost =

@@ -3,15 +3,16 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "common/http/json_request.h"
 #include "common/runtime/task.h"
 #include "services/accounts/records/mail_store.h"
-#include "services/accounts/release_0_2/older_tables.h"
 #include "services/contract/account.h"
 #include "services/contract/limits.h"
 #include "services/contract/stored_view.h"
@@ -59,7 +60,7 @@ class AccountsStore {
     std::size_t add_copied_rows(const nlohmann::json& page);
 
     MailStore& mails() { return mails_; }
-    OlderTables& older() { return older_; }
+    ViewFile& file() { return file_; }
 
     const std::string& path() { return file_.database().path(); }
 
@@ -70,7 +71,6 @@ class AccountsStore {
 
     ViewFile file_;
     MailStore mails_{file_};
-    OlderTables older_{file_};
     const std::uint64_t max_audit_rows_;
 };
 

@@ -73,8 +73,7 @@ Task<json> Directory::ask(const char* method, const std::string& target, const j
 }
 
 Task<json> Directory::send(ServiceRequest request) {
-    ServiceClient& client = request.target.starts_with("/people") ? people_ : auctions_;
-    co_return object_of(co_await pass_on(client, "auction service", std::move(request)));
+    co_return object_of(co_await pass_on(auctions_, "auction service", std::move(request)));
 }
 
 // ---- The house ---------------------------------------------------------------------------------

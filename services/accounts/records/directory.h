@@ -40,12 +40,10 @@ struct House {
 
 // A client of the auction service, which stores the people and the lots. A task throws HTTPError if
 // its request fails or is refused, and an exception of the JSON library if the answer cannot be
-// read. Loop thread only; borrows the clients, and must outlive its tasks.
+// read. Loop thread only; borrows the client, and must outlive its tasks.
 class Directory {
   public:
-    // `people` answers the routes under /people (OlderPeopleMove).
-    Directory(ServiceClient& auctions, ServiceClient& people)
-        : auctions_(auctions), people_(people) {}
+    explicit Directory(ServiceClient& auctions) : auctions_(auctions) {}
 
     Task<Holder> read(AccountNumber account);
     // Like read(), but fails with 401 if the caller's credential has ended. A change on the
@@ -84,7 +82,6 @@ class Directory {
     void keep_logo(const std::string& hash, const ServiceResult& result);
 
     ServiceClient& auctions_;
-    ServiceClient& people_;
     std::string logo_hash_;
     std::shared_ptr<const MailFile> logo_;  // of that hash; null: it is gone or too large
 };

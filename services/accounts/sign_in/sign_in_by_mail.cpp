@@ -83,7 +83,7 @@ Task<Response> SignInHandler::mail_link(JSONRequest request) {
     const bool has_quota = co_await take_quota(mailbox, text_member(object, "client"), now_us);
     if (has_quota) {
         link = co_await choose_use(link, request.caller());
-        const std::string secret = co_await make_secret(link);
+        const std::string secret = link.secret(parts_.links);
         const House house = co_await parts_.directory.read_house();
         if (with_code) made = co_await make_code(mailbox, link.account, secret);
         Mail mail = sign_in_mail({parts_.public_url, house.profile, link.language, "", house.logo},
@@ -135,23 +135,6 @@ Task<MailedLink> SignInHandler::choose_use(MailedLink link, Caller caller) {
     co_return link;
 }
 
-Task<std::string> SignInHandler::make_secret(MailedLink link) {
-    const OlderPeopleMove::Place place = co_await parts_.older.find_place();
-    if (place == OlderPeopleMove::Place::log) co_return link.secret(parts_.links);
-    // A gateway of release 0.2 forwards only the hash of a link, so the link cannot carry its own
-    // data. It is stored in the file instead.
-    std::string secret =
-        std::string(mailed_link_prefix) + base64url(parts_.host.random_bytes(limits::salt_bytes));
-    const Task<Response> stored = answer_from(
-        parts_.disk, [link, secret, now_us = parts_.host.wall_clock_us()](AccountsStore& store) {
-            store.older().add_link(sha256_text(secret), link, now_us);
-            return no_content();
-        });
-    Response answer = co_await stored;
-    if (answer.status != 204) throw HTTPError(std::move(answer));
-    co_return secret;
-}
-
 Task<json> SignInHandler::make_code(std::string mailbox, AccountNumber account,
                                     std::string secret) {
     const json code{{"mailbox", mailbox}, {"account", account}, {"link", secret}};
@@ -183,21 +166,10 @@ Task<> SignInHandler::inform_former_address(Holder before) {
 
 Task<Response> SignInHandler::use_link(json object) {
     const std::string sealed = text_member(object, "sealed");
-    const std::int64_t now_us = parts_.host.wall_clock_us();
-    LinkUse use{text_member(object, "link"), text_member(object, "cookie")};
-    if (const auto link = MailedLink::read(sealed, parts_.links)) {
-        if (link->expires_us <= now_us) throw used_link();
-        use.link = sha256_text(sealed);
-        co_return co_await follow(*link, use);
-    }
-    const auto lookup = run_on(parts_.disk, [use, now_us](AccountsStore& store) {
-        return store.older().use_link(use.link, use.cookie, now_us);
-    });
-    const auto stored = co_await lookup;
-    if (!stored.was_queued) co_return JSONResponse::unavailable(disk_overloaded);
-    if (stored.error) co_return response_to(*stored.error);
-    if (!stored.value) throw used_link();
-    co_return co_await follow(*stored.value, use);
+    const auto link = MailedLink::read(sealed, parts_.links);
+    if (!link || link->expires_us <= parts_.host.wall_clock_us()) throw used_link();
+    const LinkUse use{sha256_text(sealed), text_member(object, "cookie")};
+    co_return co_await follow(*link, use);
 }
 
 // A right code stands for the link in its mail. So the two work once in all, and whatever revokes
@@ -225,13 +197,9 @@ Task<Response> SignInHandler::follow(MailedLink link, LinkUse use) {
             const json hashes{{"link", use.link}, {"cookie", use.cookie}};
             const Holder created =
                 co_await parts_.directory.sign_up(email_identity(link.email), person, hashes);
-            if (created.account != house_account) {
-                co_return co_await note_use(link, created, 0, use);
-            }
-            co_return JSONResponse(200, {{"account", nullptr}, {"email", link.email}});
+            co_return co_await note_use(link, created, 0, use);
         }
         Holder holder = co_await parts_.directory.read(link.account);
-        // In links of release 0.2, the generation is empty.
         if (holder.generation != link.generation) throw used_link();
         if (link.use != Use::new_address) {
             co_return co_await note_use(link, holder, link.revocations, use);

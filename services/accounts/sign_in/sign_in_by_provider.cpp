@@ -68,9 +68,6 @@ Task<Response> SignInHandler::use_provider(json object) {
     person["subjects"][subject] = true;
     const Holder holder =
         co_await parts_.directory.sign_up(subject_identity(subject), person, nullptr);
-    if (holder.account == house_account) {
-        co_return JSONResponse(200, {{"account", nullptr}, {"subject", subject}});
-    }
     co_return proved(holder.account, holder.revocations, "provider");
 }
 

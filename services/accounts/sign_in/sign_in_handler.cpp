@@ -8,7 +8,6 @@
 #include "common/http/json_request.h"
 #include "common/web/trusted_client.h"
 #include "services/accounts/mails/recipient.h"
-#include "services/accounts/records/route_needs.h"
 #include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
@@ -51,14 +50,16 @@ SignInHandler::SignInHandler(Parts parts)
                                                });
     }
     request_tasks().answer_unreadable_json_with(unreadable_answer);
-    route("POST", "/sign_in", needing(Need::issuer_of_proof), &SignInHandler::prove);
-    route("POST", "/sign_in/mail", needing(Need::mail_server), &SignInHandler::mail_link);
-    route("POST", "/sign_in/provider", needing(Need::provider),
+    route("POST", "/sign_in", internal(AnsweredBy::receiver), &SignInHandler::prove);
+    route("POST", "/sign_in/mail", internal(AnsweredBy::receiver), &SignInHandler::mail_link);
+    route("POST", "/sign_in/provider", internal(AnsweredBy::receiver),
           &SignInHandler::begin_with_provider);
-    route("PUT", "/sign_in/<account>", needing(Need::people), &SignInHandler::add_identity);
-    route("PATCH", "/sign_in/<account>", needing(Need::people), &SignInHandler::change_account);
-    route("PUT", "/sign_in/<account>/email", needing(Need::people), &SignInHandler::give_address);
-    route("POST", "/unsubscribe/<key>", needing(Need::people), &SignInHandler::unsubscribe);
+    route("PATCH", "/sign_in/<account>", internal(AnsweredBy::receiver),
+          &SignInHandler::change_account);
+    route("PUT", "/sign_in/<account>/email", internal(AnsweredBy::receiver),
+          &SignInHandler::give_address);
+    route("POST", "/unsubscribe/<key>", internal(AnsweredBy::receiver),
+          &SignInHandler::unsubscribe);
 }
 
 SignInHandler::~SignInHandler() {
@@ -97,16 +98,6 @@ json SignInHandler::with_address(const std::string& email, const std::string& la
     if (!language.empty()) person["language"] = language;
     if (!region.empty()) person["region"] = region;
     return person;
-}
-
-// Only while the people are in the file of release 0.2, which cannot create accounts.
-Task<Response> SignInHandler::add_identity(JSONRequest request) {
-    const std::string email = text_member(request.object(), "email");
-    const std::string subject = text_member(request.object(), "subject");
-    json patch = email.empty() ? json::object() : with_address(email, "", "");
-    if (!subject.empty()) patch["subjects"][subject] = true;
-    co_await parts_.directory.patch(account_of(request), patch);
-    co_return no_content();
 }
 
 // From the desk. The gateway adds `by_operator=1` if the caller may correct an address.

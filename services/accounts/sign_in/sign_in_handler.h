@@ -14,7 +14,6 @@
 #include "services/accounts/records/accounts_store.h"
 #include "services/accounts/records/directory.h"
 #include "services/accounts/records/mailed_link.h"
-#include "services/accounts/release_0_2/older_people_move.h"
 #include "services/accounts/sign_in/awaited_mails.h"
 #include "services/accounts/sign_in/passkeys.h"
 #include "services/accounts/sign_in/provider.h"
@@ -30,7 +29,6 @@ class SignInHandler : public JSONRequestHandler {
         Host& host;
         AccountsDisk& disk;
         Directory& directory;
-        OlderPeopleMove& older;
         const Sealer& links;
         AwaitedMails& mails;
         std::string public_url = {};
@@ -43,7 +41,6 @@ class SignInHandler : public JSONRequestHandler {
 
     // The members `sign_in`, `challenge` and `provider`.
     nlohmann::json ways() const;
-    bool has_provider() const { return provider_ != nullptr; }
 
   private:
     // The hashes of the secrets of a link, and of the cookie that it becomes.
@@ -54,7 +51,6 @@ class SignInHandler : public JSONRequestHandler {
     };
 
     Task<Response> prove(const JSONRequest& request);
-    Task<Response> add_identity(JSONRequest request);
     Task<Response> change_account(JSONRequest request);
     // The patch of a person for the body of `PATCH /sign_in/<account>`. Throws HTTPError.
     nlohmann::json read_patch(const nlohmann::json& object) const;
@@ -73,7 +69,6 @@ class SignInHandler : public JSONRequestHandler {
     Task<bool> take_quota(std::string mailbox, std::string client, std::int64_t now_us);
     // Sets the use and the account of a link, whose `account` is the one that asks for it.
     Task<MailedLink> choose_use(MailedLink link, Caller caller);
-    Task<std::string> make_secret(MailedLink link);
     // Has the leader make a code for the link with this secret: {code, challenge}, or {}.
     Task<nlohmann::json> make_code(std::string mailbox, AccountNumber account, std::string secret);
     Task<> inform_former_address(Holder before);

@@ -147,12 +147,7 @@ Task<Response> SignInAPI::prove(JSONRequest request, json proof, Guest guest) {
               {"kind", "link"},
               {"lifetime_s", limits::admission_seconds},
               {"proof", text_member(identity, "proof")}};
-    if (!identity.at("account").is_null()) {
-        link.update(members(identity, {"account", "revocations"}));
-    } else {
-        link.update({{"role", to_string(Role::bidder)}, {"limit", 0}, {"uses", 1}});
-        guest.identity = json_text(identity);
-    }
+    link.update(members(identity, {"account", "revocations"}));
     Response made = co_await parts_.writes.call(
         following(from_house(request), "POST", "/credentials", json_text(link)));
     if (made.status >= 300) co_return made;
@@ -172,9 +167,6 @@ Task<Response> SignInAPI::redeem(JSONRequest request, std::string link_secret, G
 Task<Response> SignInAPI::welcome(JSONRequest request, json account, Guest guest) {
     const Role role = parse_role(account.at("role").get<std::string>()).value_or(Role::bidder);
     const AccountNumber number = account.at("number");
-    if (!guest.identity.empty()) {
-        co_await parts_.people.ask(following(request, "PUT", sign_in_path(number), guest.identity));
-    }
     // If this fails, the account has no name yet, and the dashboard asks for it again.
     if (!guest.name.empty() && parts_.people.has_service()) {
         co_await or_refusal(store_name(request, number, guest));

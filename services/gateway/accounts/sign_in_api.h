@@ -56,10 +56,8 @@ class SignInAPI {
   private:
     // A person who signs in.
     struct Guest {
-        std::string cookie;     // its secret
-        std::string name = {};  // "": keeps the present one
-        // What the accounts service knows about a person without an account; "": nothing.
-        std::string identity = {};
+        std::string cookie;       // its secret
+        std::string name = {};    // "": keeps the present one
         bool keeps_name = false;  // `name` is only for an account without one
         bool has_setup_link = false;
     };

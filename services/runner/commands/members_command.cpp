@@ -33,15 +33,7 @@ std::optional<ServiceRequest> change_of_members(const MembersOptions& options) {
             "POST", "/raft/transfer_leadership",
             json_text(nlohmann::json{{"target", parse_member_id(*options.lead)}})};
     }
-    if (!options.add) return std::nullopt;
-    const std::string& node = *options.add;
-    const auto equals = node.find('=');
-    if (equals == std::string::npos) {
-        throw std::runtime_error("--add needs the id and the URL, as in 4=http://fourth:9001");
-    }
-    return ServiceRequest{"POST", members_route,
-                          json_text(nlohmann::json{{"id", parse_member_id(node.substr(0, equals))},
-                                                   {"url", node.substr(equals + 1)}})};
+    return std::nullopt;
 }
 
 // The first node that answers, or else the last one, whose call then reports the failure.
@@ -77,8 +69,7 @@ std::string run_members_command(const MembersOptions& options) {
     nlohmann::json status = node.call({"GET", "/raft/status"});
     const nlohmann::json changed = change ? node.call(*change) : nlohmann::json::object();
     if (options.lead) status = changed;
-    const nlohmann::json listed =
-        options.add || options.remove ? changed : node.call({"GET", members_route});
+    const nlohmann::json listed = options.remove ? changed : node.call({"GET", members_route});
     return member_lines(listed.at("members"), status.value("leader_id", nlohmann::json()));
 }
 

@@ -5,12 +5,11 @@
 
 namespace gavel {
 
-// The arguments of `gavel members`. At most one of the last three is set.
+// The arguments of `gavel members`. At most one of the last two is set.
 struct MembersOptions {
     std::string url;                    // of any node; "": the node that the settings name
     std::optional<std::string> remove;  // the id of a member
     std::optional<std::string> lead;    // the id of the next leader
-    std::optional<std::string> add;     // "ID=URL" of a node that waits with RAFT_JOIN
 };
 
 // Makes the change, if there is one, and returns the text to print: the members, one in a line.

@@ -168,15 +168,21 @@ class Installation:
     def start(self, **settings: str) -> None:
         """`settings` apply to this start only."""
         self.started_with = self.environment | settings
-        for process in self.processes.values():
-            usual = process.environment
-            if not self.has_outages:
-                self._mark_as_serving(self.folder / usual["DATA_DIR"])
-            process.environment = {**usual, **self.clock, **settings}
-            process.start()
-            process.environment = usual
-            self._pids.append(process.pid)
+        for name in self.processes:
+            self.start_process(name, **settings)
         self.wait_until_ready()
+
+    def start_process(self, name: str, **settings: str) -> GavelProcess:
+        """Does not wait until it is ready."""
+        process = self.processes[name]
+        usual = process.environment
+        if not self.has_outages:
+            self._mark_as_serving(self.folder / usual["DATA_DIR"])
+        process.environment = {**usual, **self.clock, **settings}
+        process.start()
+        process.environment = usual
+        self._pids.append(process.pid)
+        return process
 
     def _mark_as_serving(self, data_dir: Path) -> None:
         """A release has set the time of this file while it served, and archives keep no times."""

@@ -386,8 +386,9 @@ class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, HealthSteps, 
         number = int(path.rpartition("/")[2])
         self.passkey = {"account": number, "key": passkey.new_key()}
         self._do("PATCH", path, passkey.registration(self.gavel, self.passkey["key"]), bidder)
-        self._do("PUT", f"/sign_in/{number}", {"subject": "https://login.example.org 42"},
-                 OPERATOR, "accounts_service")
+        self._do("PATCH", f"/people/{number}",
+                 {"patch": {"subjects": {"https://login.example.org 42": True}}},
+                 OPERATOR, "auction_service")
         for address in ("mailed@example.org", "waiting@example.org"):
             self._do("POST", "/api/sign_in", {"email": address})
         mailed, cookie = self._sign_in(link_in(mail.mail_to("mailed@example.org")), "Mailed")

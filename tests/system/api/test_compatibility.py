@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Programs for release 0.1 work: their bidders' tokens, and RAFT_JOIN."""
+"""Bidder tokens, which prove a name without an account."""
 
 import gzip
 import hashlib
@@ -10,10 +10,9 @@ import unittest
 
 from harness.accounts import ACCOUNTS, people
 from harness.command import run_gavel, verified
-from harness.gavel_process import OPERATOR, free_port
+from harness.gavel_process import OPERATOR
 from harness.raft_test import RaftTest
 from harness.system_test import SystemTest
-from harness.waiting import wait_for
 
 LAMP = {"name": "Lamp", "starting_bid": 50}
 KEY = "the key for the bidders of a test"
@@ -172,63 +171,12 @@ class BidderTokens(SystemTest):
 
 
 class Cluster(RaftTest):
-    def waiting_node(self, cluster, number):
-        node = cluster.new_node(number, cluster.nodes[1])
-        del node.process.environment["JOIN"]
-        node.process.environment |= {"RAFT_JOIN": "1", "RAFT_NODE_ID": str(number),
-                                     "RAFT_PEERS": f"{cluster.peers},{number}={node.url}"}
-        node.start()
-        wait_for(lambda: "waits to be added" in node.log(), 10, "the node waits")
-        return node
-
-    def test_an_operator_replaces_a_lost_node_by_one_with_the_id_of_their_choice(self):
+    def test_a_node_passes_a_bidders_token_on_to_the_leader(self):
         cluster = self.cluster(3, environment={"BIDDER_TOKEN_KEY": KEY})
-        cluster.nodes.pop(3).kill()
-        self.assert_answer(cluster.wait_leader().call("DELETE", "/raft/members/3"), 200)
-        new = self.waiting_node(cluster, 6)
-        [follower] = cluster.others(cluster.wait_leader(), new)
-        member = {"id": 6, "url": new.url}
-        self.assert_answer(follower.call("POST", "/raft/members", member, {}), 401)
-        for body, status, reason in (
-                ({"id": 7, "url": new.url}, 409, "says that it is node 6, not 7"),
-                ({"id": 6, "url": f"http://127.0.0.1:{free_port()}"}, 409, "RAFT_JOIN=1"),
-                ({"id": 6, "url": "ftp://x"}, 400, "ftp://x"),
-                ({"id": "6", "url": new.url}, 400, "needs an id"), ({"id": 6}, 400, "and a url"),
-                ({"id": 1, "url": new.url}, 400, "a member already")):
-            answer = follower.call("POST", "/raft/members", body)
-            self.assert_answer(answer, status)
-            self.assertIn(reason, answer.error)
-        self.assertEqual(sorted(cluster.roles()), [1, 2])
-
-        added = follower.call("POST", "/raft/members", member)
-        self.assertEqual([one["id"] for one in added.json["members"]], [1, 2, 6])
-        cluster.wait_voters()
-        self.assert_answer(follower.call("POST", "/raft/members", member), 400)
-        new.restart()
-        cluster.wait_equal_books()
-
-        # A node passes a bidder's token on to the leader.
         follower = cluster.others(cluster.wait_leader())[0]
         for headers, status in (({}, 401), (bearer(token_of("ann")), 201)):
             self.assert_answer(follower.call("POST", "/auctions", {**LAMP, "seller": "ann"},
                                              headers), status)
-
-    def test_a_node_that_lost_its_disk_cannot_return_under_its_id(self):
-        self.allow_fault("has another disk", "the start is refused")
-        cluster = self.cluster(3)
-        node = cluster.nodes[3]
-        node.kill()
-        node.process.environment |= {"RAFT_JOIN": "1", "DATA_DIR": str(self.folder)}
-        node.start()
-        self.assertIn("another disk", node.wait_refused())
-
-    def test_a_single_node_grows(self):
-        cluster = self.cluster(1)
-        for number in (2, 3):
-            node = self.waiting_node(cluster, number)
-            self.assert_answer(cluster.nodes[1].call("POST", "/raft/members",
-                                                     {"id": number, "url": node.url}), 200)
-        cluster.wait_voters()
 
 
 if __name__ == "__main__":

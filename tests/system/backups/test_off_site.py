@@ -243,8 +243,7 @@ class SeparateServices(OffSiteTest):
 class RaftMachines(OffSiteTest):
     def test_the_leader_copies_and_the_next_one_continues(self) -> None:
         first = self.house(**DEFAULTS)
-        joining = {**DEFAULTS, "JOIN": first.environment["AUCTION_SERVICE_URL"],
-                   "ACCOUNTS_SERVICE_URL": first.environment["ACCOUNTS_SERVICE_URL"]}
+        joining = {**DEFAULTS, "JOIN": first.environment["AUCTION_SERVICE_URL"]}
         machines = [first, self.house(**joining), self.house(**joining)]
         wait_voters(machines)
         self.copy_across_a_change_of_leader(machines)

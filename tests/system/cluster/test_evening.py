@@ -366,8 +366,7 @@ class RaftMachines(SeveralMachines, SystemTest):
     needs_log_file = True
 
     def joining(self):
-        return {"JOIN": self.gavel.environment["AUCTION_SERVICE_URL"],
-                "ACCOUNTS_SERVICE_URL": self.gavel.environment["ACCOUNTS_SERVICE_URL"]}
+        return {"JOIN": self.gavel.environment["AUCTION_SERVICE_URL"]}
 
     def grow(self):
         super().grow()

@@ -17,7 +17,7 @@ def members(*arguments: str, **settings: str) -> Ended:
 
 
 class MembersCommand(RaftTest):
-    def test_it_chooses_the_leader_admits_a_node_and_removes_it(self):
+    def test_it_chooses_the_leader_and_removes_a_node(self):
         cluster = self.cluster(3)
         first, second, third = cluster.nodes.values()
         chosen = cluster.others(cluster.wait_leader())[0]
@@ -29,13 +29,9 @@ class MembersCommand(RaftTest):
         self.assertEqual(members(SERVICE="gateway", AUCTION_SERVICE_URL=urls).stdout, listed)
 
         fourth = cluster.new_node(4, first)
-        fourth.process.environment |= {"JOIN": "", "RAFT_JOIN": "1", "RAFT_NODE_ID": "4",
-                                       "RAFT_PEERS": f"{cluster.peers},4={fourth.url}"}
         fourth.start()
-        wait_for(lambda: "waits to be added" in fourth.log(), 20, "the fourth node waits")
-        self.assertIn(f"\n4 learner {fourth.url}\n",
-                      members(second.url, "--add", f"4={fourth.url}").stdout)
         wait_for(lambda: fourth.ask("/readyz"), 20, "the fourth node is ready")
+        self.assertIn(f"\n4 learner {fourth.url}\n", members(second.url).stdout)
         self.assertEqual(members(fourth.url, "--remove", "4").stdout, listed)
         self.assertEqual(fourth.process.wait(20), 0)
 
@@ -45,7 +41,7 @@ class MembersCommand(RaftTest):
                 ([url, "--remove", "7"], 1, "404: no such member"),
                 ([url, "--remove", "0"], 1, "a number from 1 on"),
                 ([url, "--lead", "two"], 1, "a number from 1 on"),
-                ([url, "--add", "4"], 1, "as in 4=http://"),
+                ([url, "--add", f"4={url}"], 2, "--add"),
                 ([url, "--remove", "1", "--lead", "1"], 2, "excludes"),
                 (["first"], 1, "http://"),
                 ([f"http://{HOST}:{free_port()}"], 1, "no node at")):

@@ -71,10 +71,7 @@ class MachinesTest(SystemTest):
 
     def join(self, asked: Platform) -> Platform:
         self.allow_mails_at_least_once()
-        # With the default ports, JOIN implies the second setting.
-        return self.machine({
-            "JOIN": f"http://{HOST}:{asked.ports['auction_service']}",
-            "ACCOUNTS_SERVICE_URL": f"http://{HOST}:{asked.ports['accounts_service']}"})
+        return self.machine({"JOIN": f"http://{HOST}:{asked.ports['auction_service']}"})
 
     def machines(self, count: int) -> list[Platform]:
         """Each one joins through the one before."""

@@ -95,12 +95,15 @@ class Options(CommandLineTest):
             with self.subTest(arguments):
                 self.assert_refused(run_gavel(*arguments), help_command, status=2)
 
-    def test_options_of_earlier_versions_still_work(self):
-        gavel = self.platform()
-        url = f"http://{HOST}:{gavel.ports['gateway']}/livez"
-        self.assertEqual(run_gavel("--probe", url).status, 0)
-        log = gavel.log_url
-        self.assertEqual(run_gavel("--replay", log), run_gavel("replay", log))
+    def test_a_removed_setting_stops_the_start_and_names_its_successor(self):
+        self.assert_refused(run_gavel(environment={"RAFT_JOIN": "1"}, cwd=self.folder),
+                            "RAFT_JOIN is no longer accepted: remove it, and start a node")
+        file = self.folder / "gavel.conf"
+        for name, successor in (("TLS", "CLUSTER_TLS"), ("URL", "PUBLIC_URL")):
+            file.write_text(f"{name}=x\n")
+            self.assert_refused(
+                run_gavel(environment={"SETTINGS_FILE": str(file)}, cwd=self.folder),
+                f"line 1: {name} is no longer accepted: remove it, or use {successor}")
 
     def test_a_dash_is_standard_input_or_output(self):
         gavel = self.platform()

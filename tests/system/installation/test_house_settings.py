@@ -102,8 +102,7 @@ class SeveralProcesses(SystemTest):
 
     def machines(self, count: int) -> list[Platform]:
         first = self.platform(environment=DEFAULTS)
-        joining = {**DEFAULTS, "JOIN": first.environment["AUCTION_SERVICE_URL"],
-                   "ACCOUNTS_SERVICE_URL": first.environment["ACCOUNTS_SERVICE_URL"]}
+        joining = {**DEFAULTS, "JOIN": first.environment["AUCTION_SERVICE_URL"]}
         return [first, *(self.platform(environment=joining) for _ in range(count - 1))]
 
     def test_the_page_shows_and_locks_what_the_responsible_service_uses(self):

@@ -8,9 +8,8 @@
 #include "common/storage/sqlite.h"
 #include "consensus/raft/types.h"
 
-// This folder has the code for data of release 0.1 that no step of a schema can upgrade: the log of
-// a single machine (this file) and the records of coordinators (services/compatibility). The
-// idempotency keys of that release are matched in services/auction/api/idempotency.cpp.
+// The log of a single machine of release 0.1. The idempotency keys of that release are matched in
+// services/auction/api/idempotency.cpp.
 //
 // All functions throw std::runtime_error with a sentence that says what to do.
 namespace gavel::release_0_1 {

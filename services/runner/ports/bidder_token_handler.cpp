@@ -1,4 +1,4 @@
-#include "services/compatibility/compatibility_handler.h"
+#include "services/runner/ports/bidder_token_handler.h"
 
 #include <string>
 #include <string_view>
@@ -7,7 +7,7 @@
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
 
-namespace gavel::compatibility {
+namespace gavel {
 namespace {
 
 Responder announcing_tokens(Responder respond) {
@@ -23,7 +23,7 @@ Responder announcing_tokens(Responder respond) {
 
 }  // namespace
 
-void CompatibilityHandler::handle(JSONRequest&& request, Responder respond) const {
+void BidderTokenHandler::handle(JSONRequest&& request, Responder respond) const {
     std::string_view path = request.path();
     if (path.ends_with('/')) path.remove_suffix(1);
     const bool is_post = request.method() == "POST";
@@ -38,4 +38,4 @@ void CompatibilityHandler::handle(JSONRequest&& request, Responder respond) cons
     inner_.handle(std::move(request), std::move(respond));
 }
 
-}  // namespace gavel::compatibility
+}  // namespace gavel

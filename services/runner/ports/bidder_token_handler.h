@@ -2,14 +2,14 @@
 
 #include "common/http/json_request_handler.h"
 
-namespace gavel::compatibility {
+namespace gavel {
 
 // Adds bidder tokens to the handler of a port: it passes a token on, and shows `bidder_tokens` in
 // the status. Loop thread only; borrows the handler.
-class CompatibilityHandler : public JSONRequestHandler {
+class BidderTokenHandler : public JSONRequestHandler {
   public:
     // `has_tokens`: BIDDER_TOKEN_KEY is set.
-    CompatibilityHandler(const JSONRequestHandler& inner, bool has_tokens)
+    BidderTokenHandler(const JSONRequestHandler& inner, bool has_tokens)
         : JSONRequestHandler(inner.service()), inner_(inner), has_tokens_(has_tokens) {}
 
     void handle(JSONRequest&& request, Responder respond) const override;
@@ -19,4 +19,4 @@ class CompatibilityHandler : public JSONRequestHandler {
     const bool has_tokens_;
 };
 
-}  // namespace gavel::compatibility
+}  // namespace gavel

@@ -1,4 +1,4 @@
-#include "services/compatibility/bidder_tokens.h"
+#include "services/auction/api/bidder_tokens.h"
 
 #include <optional>
 #include <stdexcept>
@@ -11,7 +11,7 @@
 #include "services/contract/limits.h"
 #include "services/contract/names.h"
 
-namespace gavel::compatibility {
+namespace gavel::auction {
 namespace {
 
 std::string with_signature(std::string_view key, const std::string& text) {
@@ -33,30 +33,30 @@ bool is_free_name(const std::string& normalized) {
     return !normalized.empty() && !comparable_name(normalized).starts_with('#');
 }
 
-// Visits an action, and returns what auction::NameCheck::proves_right returns.
+// Visits an action, and returns what NameCheck::proves_right returns.
 struct TokenCheck {
     std::string_view key;
     std::int64_t now_s = 0;
     std::optional<std::string_view> token;
-    const auction::AuctionRules* rules = nullptr;  // of the action's auction
+    const AuctionRules* rules = nullptr;  // of the action's auction
 
-    bool operator()(const auction::CreateAuction& create) const {
+    bool operator()(const CreateAuction& create) const {
         return proves(create.rules ? create.rules->seller : "", "an auction with a seller");
     }
-    bool operator()(const auction::CloseAuction&) const {
+    bool operator()(const CloseAuction&) const {
         return proves(rules != nullptr ? rules->seller : "", "closing a seller's auction");
     }
-    bool operator()(const auction::RetractBids& retraction) const {
+    bool operator()(const RetractBids& retraction) const {
         return proves(retraction.bidder, "taking bids back");
     }
-    bool operator()(const auction::PrepareTransaction& prepare) const {
+    bool operator()(const PrepareTransaction& prepare) const {
         return std::visit(*this, prepare.action);
     }
-    bool operator()(const auction::PlaceBids& bids) const {
+    bool operator()(const PlaceBids& bids) const {
         for (const auto& offer : bids.offers) (*this)(offer);
         return false;
     }
-    bool operator()(const auction::PlaceOrder& order) const {
+    bool operator()(const PlaceOrder& order) const {
         if (token) proves(order.party, "an order");
         return false;
     }
@@ -110,12 +110,11 @@ std::string make_bidder_token(std::string_view key, const std::string& name,
     return with_signature(key, to_hex(name) + '.' + std::to_string(expires_s));
 }
 
-auction::NameCheck bidder_token_check(const std::string& key, Host& host) {
+NameCheck bidder_token_check(const std::string& key, Host& host) {
     if (key.empty()) return {};
-    auction::NameCheck checks;
-    checks.proves_right = [key, &host](const JSONRequest* request,
-                                       const auction::CallingAccount& caller,
-                                       const auction::Action& action, const auction::Auction* lot) {
+    NameCheck checks;
+    checks.proves_right = [key, &host](const JSONRequest* request, const CallingAccount& caller,
+                                       const Action& action, const Auction* lot) {
         if (caller.role == Role::manager) return false;
         TokenCheck check{key, host.wall_clock_us() / 1'000'000, std::nullopt};
         if (request != nullptr) check.token = request->header(bidder_token_header);
@@ -131,4 +130,4 @@ auction::NameCheck bidder_token_check(const std::string& key, Host& host) {
     return checks;
 }
 
-}  // namespace gavel::compatibility
+}  // namespace gavel::auction

@@ -1,4 +1,4 @@
-#include "services/compatibility/release_0_1/decisions.h"
+#include "services/importers/release_0_1/decisions.h"
 
 #include <algorithm>
 #include <array>

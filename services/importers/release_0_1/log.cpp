@@ -1,4 +1,4 @@
-#include "services/backup/release_0_1/log.h"
+#include "services/importers/release_0_1/log.h"
 
 #include <filesystem>
 #include <stdexcept>

@@ -1,4 +1,4 @@
-#include "services/compatibility/release_0_1/transactions.h"
+#include "services/importers/release_0_1/transactions.h"
 
 #include <algorithm>
 #include <utility>
@@ -9,8 +9,8 @@
 #include "common/http/client/forwarding.h"
 #include "common/logging/logging.h"
 #include "services/auction/house/auction_house.h"
-#include "services/compatibility/release_0_1/decisions.h"
 #include "services/contract/limits.h"
+#include "services/importers/release_0_1/decisions.h"
 
 namespace gavel::release_0_1 {
 namespace {

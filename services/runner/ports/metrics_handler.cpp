@@ -1,4 +1,4 @@
-#include "services/runner/metrics_handler.h"
+#include "services/runner/ports/metrics_handler.h"
 
 #include <utility>
 

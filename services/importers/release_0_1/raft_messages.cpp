@@ -1,4 +1,4 @@
-#include "services/compatibility/release_0_1/raft_messages.h"
+#include "services/importers/release_0_1/raft_messages.h"
 
 #include <cstdint>
 #include <memory>
