@@ -6,16 +6,13 @@ function(gavel_release_test name file)
     "GAVEL_BIN=${tested_gavel}")
 endfunction()
 
-# The first run on a machine compiles the earlier releases.
+# The first run on a machine compiles the previous release.
 gavel_release_test(releases_build_previous previous_release.py)
 set_tests_properties(releases_build_previous PROPERTIES
   FIXTURES_SETUP previous_release TIMEOUT 3600
   ENVIRONMENT_MODIFICATION CXX=set:${CMAKE_CXX_COMPILER})
 gavel_release_test(releases_upgrade test_upgrade.py)
-set_tests_properties(releases_upgrade PROPERTIES TIMEOUT 1200)
-gavel_release_test(releases_tls_upgrade test_tls_upgrade.py)
-set_tests_properties(releases_upgrade releases_tls_upgrade PROPERTIES
-  FIXTURES_REQUIRED previous_release)
+set_tests_properties(releases_upgrade PROPERTIES TIMEOUT 1200 FIXTURES_REQUIRED previous_release)
 
 if(GAVEL_SANITIZE)
   gavel_skipped_test(releases_recorded system "libfaketime does not work with sanitizers")

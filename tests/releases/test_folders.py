@@ -20,7 +20,7 @@ from deliberate_differences import accidental
 from recording.comparison import Difference, differences, lost_metrics, place_of
 from recording.exchange import request, response_of, send
 from recording.folder import BACKUP, open_folder, read_json, recorded_releases
-from recording.installation import ADMIN
+from recording.installation import ADMIN, Installation
 from recording.interface import metrics_of
 from recording.scenario import WEBHOOK_SECRET
 from recording.steps import DAY_S
@@ -32,8 +32,8 @@ from harness.command import verified
 from harness.fake_stripe import fake_stripe
 from harness.faults import CheckedTest
 from harness.gavel_process import EXECUTABLE, ROOT
-from harness.http_client import HOST
-from harness.mail_server import MailServer, text_of
+from harness.http_client import HOST, call, is_ready
+from harness.mail_server import MailServer, link_in, text_of
 from harness.program import main
 from harness.sse import StreamReader
 from harness.waiting import limit_s, wait_for
@@ -107,6 +107,12 @@ class Folder:
 
     def reads(self, *paths):
         return [read for read in self.recording["reads"] if read["request"]["path"] in paths]
+
+    def number_of(self, name):
+        """The first active account with this name."""
+        return next(account["number"]
+                    for account in self.reads("/api/accounts")[0]["response"]["json"]["accounts"]
+                    if (account.get("name"), account["state"]) == (name, "active"))
 
     def verify_proofs(self, gavel):
         proofs = list(filter(is_proof, self.recording["reads"]))
@@ -251,6 +257,124 @@ class WithTickets:
             named = send(gavel, request("PATCH", path, change, ADMIN))
             self.assertEqual(named.json["seats"], [seats[1] | {"name": "Priya"}])
 
+            sale = path.removesuffix("/seats")
+            door = request("GET", sale + "/door?q=priya", None, ADMIN)
+            [party] = send(gavel, door).json["parties"]
+            arrival = request("POST", sale + "/arrivals", {"account": party["account"]}, ADMIN)
+            self.assertEqual(send(gavel, arrival).status, 200)
+            [party] = send(gavel, door).json["parties"]
+            self.assertEqual([seat["id"] for seat in party["seats"] if seat["arrived"]],
+                             [seat["id"] for seat in seats])
+
+
+class WithEmailsAndNames:
+    def test_an_address_of_unknown_origin_is_not_corrected_and_a_new_one_is(self) -> None:
+        with self.open(10) as gavel:
+            gavel.start()
+
+            def put(number: int, email: str) -> tuple[int, str | None]:
+                answer = send(gavel, request("PUT", f"/api/accounts/{number}/email",
+                                             {"email": email, "replaces": known.get(number)},
+                                             ADMIN))
+                return answer.status, answer.headers.get("gavel-error")
+
+            winner, guest = self.number_of("Winner"), self.number_of("Guest")
+            known = {winner: "winner@example.org"}  # the desk of the release has entered it
+            self.assertEqual(put(winner, "right@example.org"), (409, "has_address"))
+            self.assertEqual(put(guest, "bop@example.org"), (204, None))
+            known[guest] = "bop@example.org"
+            self.assertEqual(put(guest, "bob@example.org"), (204, None))
+
+    def test_the_gift_receipt_of_an_account_without_a_name_waits(self) -> None:
+        with self.open(10) as gavel:
+            gavel.start()
+
+            def ask(method: str, path: str, body: object = None) -> dict:
+                answer = send(gavel, request(method, "/api" + path, body, ADMIN))
+                self.assertLess(answer.status, 300, str(answer))
+                return answer.json
+
+            giver = self.number_of(None)
+            sale = ask("POST", "/sales", {"name": "Appeal", "currency": "EUR"})["sale"]["id"]
+            ask("POST", f"/sales/{sale}/open")
+            bill = f"/sales/{sale}/invoices/{giver}"
+            ask("POST", bill + "/lines", {"kind": "donation", "amount": 5})
+            paid = ask("POST", bill + "/payments", {"amount": 5, "method": "cash"})
+            self.assertIn("waiting_gift", paid["invoice"])
+            ask("PATCH", f"/accounts/{giver}", {"name": "Ann"})
+            [receipt] = ask("GET", bill)["invoice"]["gift_receipts"]
+            self.assertEqual((receipt["name"], receipt["gift"]), ("Ann", 5))
+
+
+def second_machine_alone(gavel: Installation) -> None:
+    """Kills the first machine of the layout `joined`. Later requests go to the second one."""
+    gavel.processes["gavel"].kill()
+    gavel.ports["gateway"] = int(gavel.processes["node2"].environment["GATEWAY_PORT"])
+
+
+def sign_in_by_mail(gavel: Installation, mail: MailServer, address: str) -> dict:
+    """Returns the account."""
+    asked = request("POST", "/api/sign_in", {"email": address})
+    wait_for(lambda: send(gavel, asked).status == 202, 30, "the link is requested")
+    link = link_in(mail.mail_to(address))
+    return send(gavel, request("POST", "/api/sign_in", {"link": link})).json["account"]
+
+
+class WithSetupOfFirstMachine:
+    def test_the_settings_and_sessions_of_the_first_machine_outlive_it(self) -> None:
+        [owner] = [read["request"] for read in self.reads("/api/setup")
+                   if "Cookie" in read["request"]["headers"]]
+        with self.open(10) as gavel, contextlib.closing(MailServer()) as mail:
+            file = gavel.folder / "data/setup.json"
+            file.write_text(json.dumps(json.loads(file.read_text()) |
+                                       {"settings": {"MAIL_URL": mail.url}}))
+            gavel.start()
+            wait_for(lambda: "MAIL_URL" not in file.read_text() and
+                     not (gavel.folder / "data/setup-sessions").exists(), 30,
+                     "the log has the content of both files")
+            second_machine_alone(gavel)
+            setup = wait_for(lambda: (read := send(gavel, owner).json).get("mail") and read, 30,
+                             "the others have the mail server")
+            self.assertIsNone(setup["refusal"])
+            self.assertEqual(sign_in_by_mail(gavel, mail, "mailed@example.org")["name"], "Mailed")
+            gavel.stop()  # before the mail server ends
+
+
+class WithPeopleOfFirstMachine:
+    def test_the_people_of_the_first_machine_outlive_it(self) -> None:
+        with self.open(10) as gavel, contextlib.closing(MailServer()) as mail:
+            gavel.start(MAIL_URL=mail.url)
+            wait_for(lambda: "are on all nodes now" in gavel.processes["gavel"].log(), 30,
+                     "the people are copied")
+            second_machine_alone(gavel)
+            account = sign_in_by_mail(gavel, mail, "mailed@example.org")
+            self.assertEqual(account["number"], self.number_of("Mailed"))
+            self.assert_no_differences(
+                found for found in self.replay(gavel, self.reads("/api/me"))
+                if ".sign_in" not in found.place)  # which now has the mail server
+            gavel.stop()  # before the mail server ends
+
+    def test_nobody_gets_a_second_account_before_the_first_machine_has_started(self) -> None:
+        with self.open(10) as gavel, contextlib.closing(MailServer()) as mail:
+            for name in ("node2", "node3"):
+                gavel.start_process(name, MAIL_URL=mail.url)
+            port = int(gavel.processes["node2"].environment["GATEWAY_PORT"])
+            wait_for(lambda: is_ready(port), 30, "the second machine is ready")
+
+            def refusal() -> str:
+                answer = call(port, "POST", "/api/sign_in", {"email": "mailed@example.org"})
+                self.assertEqual(answer.status, 503, str(answer))
+                return answer.text
+
+            wait_for(lambda: "until the first machine has started" in refusal(), 10,
+                     "the refusal names its cause")
+            gavel.start_process("gavel", MAIL_URL=mail.url)
+            gavel.wait_until_ready()
+            gavel.ports["gateway"] = port
+            account = sign_in_by_mail(gavel, mail, "mailed@example.org")
+            self.assertEqual(account["number"], self.number_of("Mailed"))
+            gavel.stop()  # before the mail server ends
+
 
 class WithLapsedOrders:
     def test_a_buyer_whose_orders_have_lapsed_cannot_hold_another_on_that_day(self) -> None:
@@ -333,7 +457,11 @@ def add_classes():
             if name in ("machine", "pruned", "backup"):
                 bases.append(WithBackups)
             if release.name == "0.5" and name in ("machine", "pruned"):
-                bases.append(WithTickets)
+                bases += [WithTickets, WithEmailsAndNames]
+            if (release.name, name) == ("0.5", "joined"):
+                bases.append(WithSetupOfFirstMachine)
+            if (release.name, name) == ("0.2", "joined"):
+                bases.append(WithPeopleOfFirstMachine)
             if release.name in ("0.6", "0.7") and name in ("machine", "pruned"):
                 bases.append(WithLapsedOrders)
             if release.name == "0.7" and name in ("machine", "pruned"):

@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
-"""Processes of an earlier release and of this one run together while clients bid."""
+"""Processes of the previous release and of this one run together while clients bid."""
 
 from __future__ import annotations
 
-import json
 import re
 import shutil
 import subprocess
@@ -11,21 +10,16 @@ import subprocess
 import recording  # noqa: F401 (it puts the harness on the path)
 from previous_release import previous_executable
 
-from harness.accounts import people, sign_in
 from harness.five_services import FiveServicesTest
-from harness.gavel_process import CLUSTER, EXECUTABLE, OPERATOR, Platform, clean_environment
+from harness.gavel_process import EXECUTABLE, OPERATOR, clean_environment
 from harness.images import image_file
-from harness.invoices import InvoicesTest, invoice_path
 from harness.ledger import Ledger
-from harness.machines import MachinesTest, ask_node, leader_of, wait_voters
 from harness.postgres import PostgresServer
 from harness.program import main
 from harness.raft_test import RaftTest
-from harness.setup import change_settings, read_setup, setup_session
 from harness.waiting import wait_for
 
 NEEDED_FIELDS = {"auction": {"starting_bid": 1}, "sale": {"currency": "EUR"}}
-REFUND_RECORDED = 18  # the number of this Notice::Kind
 
 
 def upgrade(process):
@@ -48,21 +42,9 @@ def post_as_house(node, path, body, headers=()):
                      {"Gavel-Cluster-Token": token, "Gavel-Caller": "house", **dict(headers)})
 
 
-def lead(machines: list[Platform], wanted: Platform) -> None:
-    def leads() -> bool:
-        leader = leader_of(machines)
-        if leader is not wanted:
-            target = ask_node(wanted, "GET", "/raft/status").json["node_id"]
-            leader.call("POST", "/raft/transfer_leadership", {"target": target}, CLUSTER,
-                        service="auction_service")
-        return leader is wanted
-
-    wait_for(leads, 30, "the chosen machine leads")
-
-
 class Upgrade:
-    """A subclass names the `release`, and the `new_fields` that it does not know. They belong to
-    the `resource`, which is an auction or a sale."""
+    """The tests of every release. Its subclass names the `new_fields` that the previous release
+    does not know. They belong to the `resource`, which is an auction or a sale."""
 
     needs_log_file = True
     resource = "auction"
@@ -70,7 +52,7 @@ class Upgrade:
 
     @classmethod
     def setUpClass(cls):
-        cls.previous = previous_executable(cls.release)
+        cls.previous = previous_executable()
         super().setUpClass()
 
     def body(self, name, fields):
@@ -186,7 +168,7 @@ class Upgrade:
         server = PostgresServer()
         self.addCleanup(server.remove)
         settings = {"AUCTION_LOG": server.start().new_database()}
-        # Earlier releases restore a log only to a file.
+        # The previous release restores a log only to a file.
         self.go_back(self.unstarted_platform(environment=settings), self.unstarted_platform())
 
     def go_back(self, gavel, restored):
@@ -216,11 +198,9 @@ class Upgrade:
         self.assertIn("saved/before-upgrade-1", run(gavel, "backup", "saved"))
         self.assertNotIn("before-upgrade", run(gavel, "backup", "saved"))
 
-        can_wait = "--wait" in run(restored, "restore", "--help")
-        run(restored, "restore", "saved/before-upgrade-1", *["--wait"] * can_wait)
+        run(restored, "restore", "saved/before-upgrade-1", "--wait")
         self.assertEqual(restored.start().auctions(), before)
-        if can_wait:
-            self.assertIs(restored.call("GET", "/api/sales").json["restore_waiting"], True)
+        self.assertIs(restored.call("GET", "/api/sales").json["restore_waiting"], True)
         self.assertEqual(restored.call("GET", f"/api/images/{picture}").body, image_file(1))
         shutil.rmtree(self.folder / "saved/before-upgrade-1")
         run(gavel, "backup", "saved")
@@ -232,9 +212,7 @@ class Upgrade:
                 self.upgrade_services(order)
 
     def upgrade_services(self, order):
-        lacks_tls = self.release in ("0.2", "0.3", "0.4")
-        gavel = self.unstarted_platform(separate=True,
-                                        environment={"CLUSTER_TLS": "prefer"} if lacks_tls else {})
+        gavel = self.unstarted_platform(separate=True)
         for process in gavel.processes.values():
             process.executable = self.previous
         gavel.start()
@@ -259,113 +237,7 @@ class Upgrade:
         gavel.stop()
 
 
-class From02(Upgrade, RaftTest):
-    release = "0.2"
-    new_fields = {"donor": "The Lamp Society", "estimate_low": 40, "estimate_high": 60}
-
-
-class From03(Upgrade, RaftTest):
-    release = "0.3"
-    new_fields = {"value": 40}
-    is_in_sale = True
-
-
-class From04(Upgrade, RaftTest):
-    release = "0.4"
-    resource = "sale"
-    new_fields = {"description": "An evening for the new roof", "place": "Town hall"}
-
-
-class From05(Upgrade, RaftTest):
-    release = "0.5"
-    resource = "sale"
-    new_fields = {"delivery": True, "capacity": 120, "pay_at_door": True,
-                  "seat_question": {"text": "Meal", "choices": ["Fish", "Beans"]}}
-
-    def test_payments_go_on_beside_the_release_and_their_new_fields_wait_for_the_upgrade(self):
-        cluster, leader, old, post = self.cluster_with_an_old_follower()
-
-        def refund_messages(query="?last_kind=255"):
-            queued = leader.call("GET", "/messages" + query).json["messages"]
-            return [one for one in queued if one["kind"] == REFUND_RECORDED]
-
-        sale = post("/sales", name="Gala", currency="EUR")["sale"]["id"]
-        post(f"/sales/{sale}/items", name="Roof")
-        post(f"/sales/{sale}/open")
-        bill = f"/sales/{sale}/invoices/ann"
-        post(f"/sales/{sale}/items/1/orders", bidder="ann", amount=90)
-        post(bill + "/lines", kind="donation", amount=10)
-        post(bill + "/payments", amount=100, method="cash")
-        post(bill + "/payments", amount=-20, method="cash", line=1)
-        round_up = {"amount": 5, "donation": 5, "method": "cash"}
-        self.assert_answer(post_as_house(leader, bill + "/payments", round_up), 503)
-        post("/cards/confirm_restore")
-        assignment = ("/cards/found/pi_1/assign", {"sale_id": sale, "bidder": "ann"})
-        self.assert_answer(post_as_house(leader, *assignment), 503)
-        self.assert_answer(post_as_house(leader, "/restore/confirm", {}), 503)
-        self.assert_answer(post_as_house(leader, f"/sales/{sale}/end_timed_lots", {}), 503)
-        undo = {"amount": 20, "method": "cash", "undo": True}
-        late_appeal = {"name": "Library", "available_after_close": True}
-        self.assert_answer(post_as_house(leader, bill + "/payments", undo), 503)
-        self.assert_answer(post_as_house(leader, f"/sales/{sale}/items", late_appeal), 503)
-        self.assertEqual(refund_messages(), [])
-        cluster.wait_equal_books()
-
-        upgrade(old.process)
-        wait_for(lambda: post_as_house(leader, bill + "/payments", round_up).status < 300, 30,
-                 "all nodes know the new field")
-        self.assertIs(post("/restore/confirm")["waiting"], False)
-        self.assertEqual(post(f"/sales/{sale}/end_timed_lots")["sale"]["state"], "OPEN")
-        self.assert_answer(post_as_house(leader, *assignment), 404)
-        self.assertIs(post(bill + "/payments", **undo)["invoice"]["payments"][1]["undone"], True)
-        post(f"/sales/{sale}/items", **late_appeal)
-        post(bill + "/payments", amount=-5, method="cash")
-        self.assertEqual(len(refund_messages()), 1)
-        self.assertEqual(refund_messages(query=""), [], "a notifier of 0.5 cannot read this kind")
-        cluster.wait_equal_books()
-
-
-class From06(Upgrade, RaftTest):
-    release = "0.6"
-    resource = "sale"
-    new_fields = {"ends_at": 1_940_695_200}
-
-    def test_bills_go_on_beside_the_release_and_acts_wait_for_the_upgrade(self):
-        cluster, leader, old, post = self.cluster_with_an_old_follower()
-
-        def is_lot_paid():
-            [winner] = leader.call("GET", "/settlement", None, {
-                "Gavel-Cluster-Token": leader.process.environment["CLUSTER_TOKEN"],
-                "Gavel-Caller": "house"}).json["winners"]
-            return "paid_at" in winner["lots"][0].get("settlement", {})
-
-        sale = post("/sales", name="Gala", currency="EUR")["sale"]["id"]
-        post(f"/sales/{sale}/open")
-        lot = post("/auctions", sale_id=sale, name="Vase", starting_bid=1)["auction"]["id"]
-        post(f"/auctions/{lot}/bid", bidder="ann", amount=500)
-        post(f"/auctions/{lot}/close")
-        bill = f"/sales/{sale}/invoices/ann"
-        paid = post(bill + "/payments", amount=510, donation=10, method="cash")
-        post(bill + "/lines", kind="donation", amount=20)
-        self.assertEqual(("has_acts" in paid, is_lot_paid()), (False, False))
-        undo = f"/sales/{sale}/payments/{paid['invoice']['payments'][0]['id']}/undo"
-        book = {"name": "Book", "price": 15, "tax_percent": 19, "price_includes_tax": True}
-        hand_over = {"amount": 1, "method": "cash", "collected": [lot]}
-        for path, body in ((undo, {}), (f"/sales/{sale}/items", book),
-                           (bill + "/payments", hand_over)):
-            self.assert_answer(post_as_house(leader, path, body), 503)
-        cluster.wait_equal_books()
-
-        upgrade(old.process)
-        wait_for(lambda: post_as_house(leader, f"/sales/{sale}/items", book).status < 300, 30,
-                 "all nodes know the new field")
-        self.assertTrue(is_lot_paid())
-        self.assertEqual(post(undo)["invoice"]["balance"], 530)
-        cluster.wait_equal_books()
-
-
 class From07(Upgrade, RaftTest):
-    release = "0.7"
     new_fields = {}
     tested_format = 36  # by `new_fields`, or by a test of a new effect
 
@@ -400,72 +272,29 @@ class From07(Upgrade, RaftTest):
         self.assertAlmostEqual(after["closing_time"], lot["closing_time"] + 600, delta=1)
         cluster.wait_equal_books()
 
-
-class SetupOfMachines(MachinesTest):
-    def unstarted_machine(self, settings=None):
-        machine = super().unstarted_machine({**(settings or {}), "ACCESS": "", "MAIL_URL": "",
-                                             "PUBLIC_URL": ""})
-        machine.one.executable = previous_executable("0.5")
-        return machine
-
-    def test_the_settings_of_the_first_machine_move_once_all_are_upgraded_and_outlive_it(self):
-        first = self.machine()
-        owner = setup_session(first)
-        change_settings(first, owner, ACCESS="accounts", MAIL_URL=self.server.url)
-        machines = [first, self.join(first), self.join(first)]
-        wait_voters(machines)
-        file = first.data_dir / "setup.json"
-        for machine in machines[:2]:
-            upgrade(machine.one)
-            machine.wait_ready()
-            setup = wait_for(lambda: read_setup(first, owner), 30, "the setup")
-            self.assertEqual((setup["read_only"], setup["refusal"]), ("several_processes", None))
-        self.assertIn("MAIL_URL", file.read_text())
-        self.guest(first, "ann@example.org")
-
-        def links_of_a_repeated_request(*gateways):
-            headers = {**OPERATOR, "Idempotency-Key": "k"}
-            return len({one.call("POST", "/api/links", {}, headers).json["id"] for one in gateways})
-
-        self.assertEqual(links_of_a_repeated_request(first, first), 2, "0.5 cannot store the notes")
-
-        last = machines[2]
-        upgrade(last.one)
-        wait_for(lambda: "MAIL_URL" not in file.read_text() and
-                 not (first.data_dir / "setup-sessions").exists(), 30, "the files have moved")
-        wait_for(lambda: all("starting again" in one.one.log() for one in machines), 30,
-                 "the others have taken ACCESS")
-        first.kill()
-        wait_for(lambda: read_setup(last, owner).get("mail"), 30, "the others serve")
-        self.assertIsNone(read_setup(last, owner)["refusal"])
-        self.assertEqual(last.call("GET", "/api/me").json["access"], "accounts")
-        self.guest(last, "bob@example.org")
-        self.assertEqual(links_of_a_repeated_request(*machines[1:]), 1)
+    def test_a_member_that_was_added_by_its_id_returns_without_raft_join(self):
+        cluster = self.unstarted_cluster(1)
+        cluster.nodes[1].process.executable = self.previous
+        [first] = cluster.start().nodes.values()
+        added = cluster.new_node(6, first)
+        added.process.executable = self.previous
+        added.process.environment |= {"JOIN": "", "RAFT_JOIN": "1", "RAFT_NODE_ID": "6",
+                                      "RAFT_PEERS": f"{cluster.peers},6={added.url}"}
+        added.start()
+        wait_for(lambda: first.call("POST", "/raft/members", {"id": 6, "url": added.url}).status
+                 == 200, 30, "the node is added")
+        wait_for(lambda: added.ask("/readyz"), 30, "the node is ready")
+        del added.process.environment["RAFT_JOIN"]
+        for node in (added, first):
+            upgrade(node.process)
+            wait_for(lambda: node.ask("/readyz"), 30, f"node {node.id} is ready")
+        self.assert_answer(self.create_at(added, "Vase", {}), 201)
+        cluster.wait_equal_books()
 
 
-class GiversOf05(InvoicesTest, MachinesTest):
-    def test_the_receipt_of_an_older_account_without_a_name_waits(self) -> None:
-        self.gavel = self.unstarted_machine()
-        self.gavel.one.executable = previous_executable("0.5")
-        self.gavel.start()
-        guest = self.guest(self.gavel, "ann@example.org")
-        upgrade(self.gavel.one)
-        self.gavel.wait_ready()
-        bill = invoice_path(self.sale(), guest)
-
-        def gift_waits() -> bool:
-            self.ask("POST", bill + "/lines", {"kind": "donation", "amount": 5})
-            return "waiting_gift" in self.pay(bill, 5)
-
-        wait_for(gift_waits, 30, "the book knows that the account has no name")
-        self.ask("PATCH", f"/accounts/{guest.number}", {"name": "Ann"})
-        self.assert_has(self.invoice(bill)["gift_receipts"][-1], name="Ann", gift=5)
-
-
-class FiveServicesOf04(FiveServicesTest):
+class FiveServices(FiveServicesTest):
     def upgrade_in(self, order):
-        self.allow_fault("no link for an operator", "the gateway of 0.4 logs this as an error")
-        self.start_services(previous_executable("0.4"))
+        self.start_services(previous_executable())
         sold = [self.check_dashboard_and_benchmark()]
         for process in order(self.processes.values()):
             upgrade(process)
@@ -479,155 +308,6 @@ class FiveServicesOf04(FiveServicesTest):
 
     def test_they_need_no_new_setting_if_the_frontend_is_upgraded_first(self):
         self.upgrade_in(reversed)
-
-
-class EmailsOf05(InvoicesTest, MachinesTest):
-    def test_a_correction_waits_for_the_upgrade_and_spares_an_older_address(self) -> None:
-        self.gavel = older = self.unstarted_machine()
-        older.one.executable = previous_executable("0.5")
-        older.start()
-        ann, bob = people(older, 2)
-        self.ask("PUT", f"/accounts/{ann.number}/email", {"email": "ann@example.org"}, 204)
-        self.gavel = self.join(older)
-        machines = [older, self.gavel, self.join(older)]
-        wait_voters(machines)
-        path, right = f"/accounts/{bob.number}/email", {"email": "bob@example.org"}
-        self.ask("PUT", path, {"email": "bop@example.org"}, 204)
-        for leader in (older, self.gavel):
-            lead(machines, leader)
-            self.ask("PUT", path, right, 503)
-            wait_for(lambda: self.gavel.call("GET", "/api/me", headers=bob.headers).json.get(
-                "account", {}).get("email") == "bop@example.org", 30, "nothing has changed")
-
-        upgrade(older.one)
-        older.wait_ready()
-        wait_for(lambda: older.call("PUT", "/api" + path, right, OPERATOR).status == 204, 30,
-                 "the address is corrected")
-        self.assertIsNone(self.me(self.gavel, bob))
-        self.ask("PUT", f"/accounts/{ann.number}/email", {"email": "anne@example.org"}, 409)
-
-
-class TicketsOf05(InvoicesTest, MachinesTest):
-    def test_old_tickets_go_on_and_seats_wait_for_the_upgrade(self) -> None:
-        self.gavel = older = self.unstarted_machine()
-        older.one.executable = previous_executable("0.5")
-        older.start()
-        ann = self.guest(older, "ann@example.org", "Ann")
-        sale = "/sales/" + self.sale()
-        ticket = {"name": "Dinner", "price": 10, "admits": True}
-        for _ in range(2):
-            self.ask("POST", sale + "/items", ticket, 201)
-        self.ask("POST", sale + "/items/1/orders", {"quantity": 4}, 201, ann.headers)
-        self.gavel = self.join(older)
-        machines = [older, self.gavel, self.join(older)]
-        wait_voters(machines)
-        lead(machines, self.gavel)
-
-        lines = f"/invoices/{ann.number}/lines"
-        one_back = {"kind": "discount", "line": 1, "quantity": 1}
-        self.ask("POST", sale + lines, one_back)
-        self.ask("POST", sale + "/purchases", {"lines": [{"item_id": "2"}]}, 201, ann.headers)
-        new_writes = [
-            ("PATCH", "", {"tickets_approve": True, "guest_limit": 100}, 200),
-            ("POST", "/items", {**ticket, "seats": 8}, 201),
-            ("POST", "/items", {**ticket, "price": 0}, 201),
-            ("POST", "/purchases",
-             {"bidder": ann.name, "lines": [{"item_id": "1"}, {"item_id": "2"}]}, 201),
-            ("POST", "/tickets/release", {"kinds": ["held"]}, 200),
-            ("PATCH", "/seats", {"seats": [{"id": "1-3", "name": "Priya"}]}, 200),
-            ("POST", lines, {**one_back, "seats": ["1-2"]}, 200),
-            ("POST", "/arrivals", {"account": ann.number}, 200),
-            ("POST", "/announcements", {"to": "guests", "subject": "Late", "text": "At 8."}, 200)]
-        for method, path, body, _ in new_writes:
-            self.assertIn("are upgraded", self.ask(method, sale + path, body, 503)["error"])
-        self.assertEqual(self.ask("GET", sale + "/door?q=priya")["parties"], [])
-
-        upgrade(older.one)
-        older.wait_ready()
-        self.gavel = older
-        new_field = ("PATCH", "/api" + sale, {"capacity": 9}, OPERATOR)
-        wait_for(lambda: older.call(*new_field).status == 200, 30, "all nodes know seats")
-        for method, path, body, status in new_writes:
-            self.ask(method, sale + path, body, status)
-        [party] = self.ask("GET", sale + "/door?q=priya")["parties"]
-        self.assertEqual([seat["id"] for seat in party["seats"] if seat["arrived"]],
-                         ["1-1", "1-3", "2-1", "3-1", "4-1"])
-        wait_for(lambda: len({str(ask_node(one, "GET", "/book").json) for one in machines}) == 1,
-                 30, "the books are equal")
-
-
-class PeopleOfMachines(MachinesTest):
-    def unstarted_machine(self, settings=None):
-        machine = super().unstarted_machine(settings)
-        machine.one.executable = previous_executable("0.2")
-        if "JOIN" in machine.environment:  # in 0.2 only the first machine has this service
-            machine.awaited.remove("accounts_service")
-        return machine
-
-    def test_people_outlive_the_first_machine_if_it_is_upgraded_first(self):
-        self.upgrade_machines((0, 1, 2))
-
-    def test_people_outlive_the_first_machine_if_it_is_upgraded_last(self):
-        self.upgrade_machines((2, 1, 0))
-
-    def test_a_win_is_mailed_after_each_step_although_the_old_release_leads(self):
-        first = self.machine()
-        machines = [first, self.join(first), self.join(first)]
-        wait_voters(machines)
-        guests = self.guests(first, 3)
-        for machine, (address, winner) in zip(machines, guests.items()):
-            self.upgrade_machine(machine)
-            leader = machines[-1]  # has 0.2 until the last step
-            lead(machines, leader)
-            lot = self.lot(leader, "Vase", winner)
-            bid_index = leader.log_index()
-            self.act(leader, lot, "close")
-            self.assertEqual(self.server.mail_to(address, 2)["Subject"], "Won: Vase")
-            wait_for(lambda: self.mailed_index(first) > bid_index, 10, "the log has the progress")
-
-    def mailed_index(self, machine):
-        [outbox] = [json.loads(setting["value"])
-                    for setting in ask_node(machine, "GET", "/settings").json["settings"]
-                    if setting["name"] == "outbox-mail"]
-        return outbox.get("done_index", 0)
-
-    def upgrade_machine(self, machine):
-        machine.stop()
-        machine.one.executable = EXECUTABLE
-        machine.start()
-
-    def upgrade_machines(self, order):
-        first = self.machine()
-        machines = [first, self.join(first), self.join(first)]
-        wait_voters(machines)
-        guests = {}
-
-        def sign_up_at_each():
-            for machine in machines:
-                name = f"guest{len(guests)}"
-                guests[name] = self.guest(machine, f"{name}@example.org", name)
-
-        def check_guests_at(machine):
-            for name, person in guests.items():
-                me = self.me(machine, person)
-                self.assertEqual((me["name"], me["email"]), (name, f"{name}@example.org"))
-
-        sign_up_at_each()
-        unused_link = self.mailed_link(first, "guest0@example.org")
-        for place in order:
-            self.upgrade_machine(machines[place])
-            leader_of(machines)
-            sign_up_at_each()
-            for machine in machines:
-                check_guests_at(machine)
-        wait_for(lambda: "are on all nodes now" in first.one.log(), 30, "the people have moved")
-        self.assertEqual(sign_in(first, unused_link).number, guests["guest0"].number)
-        first.kill()
-        leader = leader_of(machines[1:])
-        check_guests_at(leader)
-        self.assertEqual(self.guest(leader, "guest1@example.org").number, guests["guest1"].number)
-        self.act(leader, self.lot(leader, "Vase", guests["guest2"]), "close")
-        self.assertEqual(self.server.mail_to("guest2@example.org", 2)["Subject"], "Won: Vase")
 
 
 if __name__ == "__main__":

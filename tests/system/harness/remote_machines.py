@@ -12,7 +12,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Callable, Mapping, TypeVar
 
-from .gavel_process import EXECUTABLE, GavelProcess
+from .gavel_process import GavelProcess
 from .http_client import Answer, call
 from .network import SUBNET, NamespaceNetwork
 from .raft_cluster import DEFAULTS, RaftCluster, RaftNode
@@ -83,14 +83,12 @@ class RemoteMachinesTest(RaftTest):
         self.all.nodes[number] = machine
         return machine
 
-    def machines(self, count: int, executable: str = EXECUTABLE,
-                 **settings: str) -> list[RemoteMachine]:
+    def machines(self, count: int, **settings: str) -> list[RemoteMachine]:
         """The others JOIN the first one."""
         machines: list[RemoteMachine] = []
         for number in range(1, count + 1):
             join = {"JOIN": machines[0].url} if machines else {}
             machines.append(self.unstarted_machine(number, **settings, **join))
-            machines[-1].process.executable = executable
             machines[-1].start()
             machines[-1].wait_ready()
         if count % 2 == 1:

@@ -3,11 +3,13 @@
 
 from __future__ import annotations
 
+import secrets
 import unittest
 
 from harness.command import run_gavel
 from harness.gavel_process import CLUSTER, CLUSTER_TOKEN, OPERATOR, SERVICES_HOST
 from harness.http_client import call
+from harness.ledger import Ledger
 from harness.machines import files_with
 from harness.network import NamespaceNetwork
 from harness.program import main
@@ -139,6 +141,40 @@ class Modes(RemoteMachinesTest):
             return advice in machine.call("GET", "/readyz").text
         except ConnectionError:
             return False
+
+
+@unittest.skipIf(NO_NAMESPACES, NO_NAMESPACES)
+class UnderLoad(RemoteMachinesTest):
+    def test_a_cluster_without_tls_reaches_require_and_a_new_secret_and_loses_no_bid(self):
+        machines = self.machines(3, CLUSTER_TLS="off")
+        ledger = Ledger()
+        load = self.load(self.all, ledger)
+        load.wait_progress()
+
+        for number, machine in enumerate(machines, 1):
+            machine.restart_with(CLUSTER_TLS="prefer")
+            load.wait_progress()
+            plain = [f"{other.host}:{AUCTION_PORT}" for other in machines[number:]]
+            wait_for(lambda: machines[0].plain_peers() == plain, 10,
+                     f"the status page names {plain}")
+
+        def restart_each_with(**settings: str) -> None:
+            for machine in machines:
+                machine.restart_with(**settings)
+                load.wait_progress()
+
+        new = secrets.token_urlsafe(32)
+        with Capture() as capture:
+            restart_each_with(CLUSTER_TLS="require")
+            restart_each_with(OTHER_CLUSTER_TOKEN=new)
+            restart_each_with(CLUSTER_TOKEN=new, OTHER_CLUSTER_TOKEN=CLUSTER_TOKEN)
+            restart_each_with(OTHER_CLUSTER_TOKEN="")
+        self.check_cluster(self.all, ledger, load)
+        self.assertEqual(capture.senders(), {machine.host for machine in machines})
+        self.assertEqual([text for text in (CLUSTER_TOKEN, new, '"bidder"')
+                          if capture.contains(text)], [])
+        for machine in machines:
+            self.assertNotIn("the TLS handshake", machine.log())
 
 
 @unittest.skipIf(NO_NAMESPACES, NO_NAMESPACES)
