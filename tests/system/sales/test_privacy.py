@@ -47,6 +47,7 @@ class Totals(PrivacyTest):
                         items_total=234)
         for choice in {"show_total": True}, {"show_total": None, "goal": 500}:
             self.ask("PATCH", f"/sales/{self.gala}", choice)
+            wait_for(lambda: "raised" in self.seen_by_visitors()[-1], 10, "the stream has a total")
             for sale in self.seen_by_visitors():
                 self.assert_has(sale, raised={"total": 257}, items_total=234)
             self.assert_has(self.public(appeal)["item"], total=234)

@@ -103,7 +103,7 @@ class SellingAgain(GalaTest):
             self.gavel.restart()
         self.assert_has(self.relist(new, 409), code="not_over")
         self.end(new)
-        self.assertEqual(self.relist(new, 400, currency="EUR")["param"], "reserve")
+        self.assertIn("reserve cannot be kept", self.relist(new, 400, currency="EUR")["error"])
         self.assertIsNone(self.reserve(self.relist(new, reserve=None)))
         for lot in self.old, new:
             verified(self.proof(lot))

@@ -41,6 +41,14 @@ void inherit_terms(nlohmann::json& fields, const AuctionRules& old, const std::s
     fields["reserve"] = parse_json(format_decimal(*old.reserve));
 }
 
+// Only the Python platform's own route ignores unusable values of anonymous callers.
+CreateAuction read_strictly(const JSONRequest& request, const nlohmann::json& fields) {
+    NewAuction lot = read_new_auction(request, fields);
+    if (lot.ignored.empty()) return std::move(lot.create);
+    const auto& [name, reason] = lot.ignored.front();
+    throw invalid_field(name, name + " is unusable: " + reason);
+}
+
 class SettlementHandler : public JSONRequestHandler {
   public:
     explicit SettlementHandler(Submitter& submitter)
@@ -114,7 +122,7 @@ class SettlementHandler : public JSONRequestHandler {
                           is_owner || caller.role == Role::manager);
         }
         CreateAuction create =
-            sale == nullptr ? read_new_auction(fields) : read_new_lot(fields, *sale);
+            sale == nullptr ? read_strictly(request, fields) : read_new_lot(fields, *sale);
         create.sells_twice = is_set(request.object(), "sell_twice") && is_linked && can_refuse();
         if (is_linked && can_refuse()) create.relists = id;
         co_return co_await submitter_.submit(request, std::move(create),

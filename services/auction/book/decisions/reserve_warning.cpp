@@ -1,6 +1,5 @@
 #include "services/auction/book/decisions/reserve_warning.h"
 
-#include "services/auction/book/decisions/own_papers.h"
 #include "services/auction/book/rules_engine.h"
 
 namespace gavel::auction {
