@@ -19,6 +19,7 @@ export const SEARCH_BYTES = 200;
 
 // ---- Accounts --------------------------------------------------------------------
 export const ACCOUNT_DELAY_MS = 250;
+export const ROLE_CHECK_MS = 5000;
 export const NAMES_A_REQUEST = 100;
 export const NAMES_DELAY_MS = 50;
 export const NAMES_RETRY_MS = 5_000;

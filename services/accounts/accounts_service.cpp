@@ -44,6 +44,7 @@ json describe_account(const Holder& holder) {
              {"email", holder.person.value("email", json())},
              {"messages", !holder.address_for_messages().empty()},
              {"passkeys", json::object()}};
+    if (is_from_desk(holder.person, holder.text("email"))) own["email_from_desk"] = true;
     if (holder.person.contains("language")) own["language"] = holder.text("language");
     const json passkeys = holder.person.value("passkeys", json::object());
     for (const auto& [id, passkey] : passkeys.items()) {
@@ -219,6 +220,7 @@ Task<Response> AccountsService::set_name(JSONRequest request) {
 Task<Response> AccountsService::set_address(JSONRequest request) {
     const json& object = request.object();
     json patch{{"address", read_clearable_text(object, "address", limits::max_address_bytes)}};
+    const std::string address = text_member(patch, "address");
     if (object.contains("tax_number")) {
         patch["tax_number"] =
             read_clearable_text(object, "tax_number", limits::max_invoice_text_bytes);
@@ -229,6 +231,9 @@ Task<Response> AccountsService::set_address(JSONRequest request) {
         const json found =
             co_await directory_.get("/sales/" + std::to_string(sale_id) + "?level=linearizable");
         if (found.at("sale").at("rehearsal") == true) patch = patch_in_rehearsal(patch, sale_id);
+    }
+    if (const std::uint64_t origin = request.query_number("origin", UINT64_MAX).value_or(0)) {
+        patch["origins"][postal_key(address)] = origin;
     }
     co_await directory_.patch(account_of(request), patch);
     co_return no_content();

@@ -1,8 +1,10 @@
 #include "services/contract/person.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include "common/base/crypto.h"
 #include "common/base/json.h"
 #include "common/http/response.h"
 #include "services/contract/input.h"
@@ -54,6 +56,42 @@ void forget_removed_desk_emails(nlohmann::json& person) {
     }
 }
 
+// Calls `visit` with each postal address of `person`, which it may change.
+void each_postal_address(nlohmann::json& person, const auto& visit) {
+    const auto visit_own = [&visit](nlohmann::json& owner) {
+        if (owner.contains("address")) visit(owner["address"]);
+        if (!owner.contains("parcel_addresses")) return;
+        for (nlohmann::json& address : owner["parcel_addresses"]) visit(address);
+    };
+    visit_own(person);
+    for (const char* const list : {"former", "rehearsals"}) {
+        if (!person.contains(list)) continue;
+        for (nlohmann::json& entry : person[list]) visit_own(entry);
+    }
+}
+
+std::string postal_key_of(const nlohmann::json& address) {
+    return postal_key(address.is_string() ? address.get<std::string>() : "");
+}
+
+// `replaced` is the postal address before the change, which may be about to move to `former`.
+void forget_removed_origins(nlohmann::json& person, const std::string& replaced) {
+    if (!person.contains("origins")) return;
+    const std::vector<std::string> identities = identities_of(person);
+    std::set<std::string> keys(identities.begin(), identities.end());
+    keys.insert(postal_key(replaced));
+    each_postal_address(person, [&](const auto& address) { keys.insert(postal_key_of(address)); });
+    const nlohmann::json origins = person["origins"];
+    person.erase("origins");
+    for (const auto& entry : origins.items()) {
+        if (keys.contains(entry.key())) person["origins"][entry.key()] = entry.value();
+    }
+}
+
+std::uint64_t stored_origin(const nlohmann::json& person, const std::string& key) {
+    return person.value("origins", nlohmann::json::object()).value(key, std::uint64_t{0});
+}
+
 }  // namespace
 
 std::string email_identity(std::string_view email) {
@@ -91,8 +129,10 @@ void remove_identity(nlohmann::json& person, const std::string& identity) {
 
 nlohmann::json patched_person(nlohmann::json person, const nlohmann::json& patch) {
     if (patch.contains("email")) person.erase("other_emails");
+    const std::string replaced = text_member(person, "address");
     person.merge_patch(patch);
     forget_removed_desk_emails(person);
+    forget_removed_origins(person, replaced);
     const auto passkeys = person.find("passkeys");
     if (passkeys != person.end() && passkeys->size() > limits::max_passkeys) {
         throw HTTPError(
@@ -127,6 +167,40 @@ bool is_from_desk(const nlohmann::json& person, std::string_view email) {
     return marks != person.end() && marks->contains(email_identity(email));
 }
 
+// An address that the desk typed before release 0.8 has the number of its account as its origin.
+std::uint64_t origin_of(const nlohmann::json& person, const std::string& identity,
+                        std::uint64_t holder) {
+    if (const std::uint64_t origin = stored_origin(person, identity)) return origin;
+    if (!person.value("desk_emails", nlohmann::json::object()).contains(identity)) return 0;
+    const auto others = person.value("other_emails", nlohmann::json::object());
+    for (const auto& other : others.items()) {
+        if (email_identity(text_member(others, other.key().c_str())) != identity) continue;
+        return parse_id(other.key()).value_or(holder);
+    }
+    return holder;
+}
+
+std::uint64_t new_origin(std::string_view key) {
+    constexpr std::size_t origin_bytes = 6;
+    const Digest hash = sha256_of({key});
+    std::uint64_t origin = 1;  // so that it is above the numbers of all accounts
+    for (std::size_t i = 0; i < origin_bytes; ++i) origin = origin << 8 | hash[i];
+    return origin;
+}
+
+std::string postal_key(std::string_view address) {
+    constexpr std::size_t digits = 24;
+    return "postal " + sha256_text(address).substr(0, digits);
+}
+
+nlohmann::json with_addresses_of_origin(nlohmann::json person, const nlohmann::json& holder,
+                                        std::uint64_t origin) {
+    each_postal_address(person, [&](nlohmann::json& address) {
+        if (stored_origin(holder, postal_key_of(address)) != origin) address = "";
+    });
+    return person;
+}
+
 nlohmann::json corrected_person(nlohmann::json person, const EmailCorrection& correction) {
     const std::string present = email_of(person, correction.account);
     const std::string right = email_identity(correction.right);
@@ -142,7 +216,10 @@ nlohmann::json corrected_person(nlohmann::json person, const EmailCorrection& co
     const bool is_known = has_identity(person, right);
     nlohmann::json patch{
         {"key", correction.key}, {"passkeys", nullptr}, {"subjects", nullptr}, {"push", nullptr}};
-    if (!is_known) patch["desk_emails"][right] = true;
+    if (!is_known) {
+        patch["desk_emails"][right] = true;
+        patch["origins"][right] = new_origin(correction.key);
+    }
     const auto others = person.value("other_emails", nlohmann::json::object());
     if (others.contains(correction.account)) {
         patch["other_emails"][correction.account] =
@@ -154,7 +231,10 @@ nlohmann::json corrected_person(nlohmann::json person, const EmailCorrection& co
     patch.update({{"email", correction.right}, {"quiet", nullptr}});
     for (const auto& other : others.items()) {
         const std::string email = text_member(others, other.key().c_str());
-        if (is_from_desk(person, email) || email_identity(email) == right) continue;
+        const std::string identity = email_identity(email);
+        if (is_from_desk(person, email) || stored_origin(person, identity) != 0 ||
+            identity == right)
+            continue;
         patch["other_emails"][other.key()] = email;
     }
     return patched_person(std::move(person), patch);
@@ -182,7 +262,7 @@ nlohmann::json joined_person(nlohmann::json person, const nlohmann::json& merged
         add({{"other_names", {{account, name}}}});
     }
     for (const char* list : {"other_emails", "other_names", "desk_emails", "subjects", "passkeys",
-                             "cards", "push", "parcel_addresses", "rehearsals"}) {
+                             "cards", "push", "parcel_addresses", "rehearsals", "origins"}) {
         const nlohmann::json entries = merged.value(list, nlohmann::json::object());
         for (const auto& entry : entries.items()) add({{list, {{entry.key(), entry.value()}}}});
     }

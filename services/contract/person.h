@@ -19,6 +19,7 @@
 //     other_emails   {ACCOUNT: address}, of merged accounts; they sign in until `email` changes
 //     other_names    {ACCOUNT: name}, of merged accounts whose names differ from `name`
 //     desk_emails    {IDENTITY: true}: those of these addresses that the desk has entered
+//     origins    {IDENTITY or "postal HASH": origin}; see origin_of()
 //     quiet      true: the person wants no mails about lots
 //     subjects   {"ISSUER SUBJECT": true}, the identities at OpenID Connect providers
 //     passkeys   {ID: {"key": hex, "created_us": …, "challenge_us": …}}
@@ -55,6 +56,21 @@ std::string email_of(const nlohmann::json& person, const std::string& account);
 std::map<std::uint64_t, std::string> other_names_of(const nlohmann::json& person);
 // False also if a release before 0.6 has stored the address, since those did not record its origin.
 bool is_from_desk(const nlohmann::json& person, std::string_view email);
+
+// The desk may mistype an e-mail address, so whoever signs in with it may be a stranger. Each such
+// address therefore has an *origin*, a number that is not 0. The sessions that follow from the
+// address have its origin, and so has all that they enter: e-mail addresses, passkeys, cards and
+// postal addresses. Such a session reaches only the cards and postal addresses of its own origin.
+// The origin 0 reaches all. `holder` is the person's account.
+std::uint64_t origin_of(const nlohmann::json& person, const std::string& identity,
+                        std::uint64_t holder);
+// For an address that the desk types. `key` is its new unsubscribe key, which is random.
+std::uint64_t new_origin(std::string_view key);
+// The key of a postal address in `origins`.
+std::string postal_key(std::string_view address);
+// Removes the postal addresses of other origins. `holder` is the person of the account's holder.
+nlohmann::json with_addresses_of_origin(nlohmann::json person, const nlohmann::json& holder,
+                                        std::uint64_t origin);
 
 // An operator replaces the address that email_of() gives for `account`.
 struct EmailCorrection {

@@ -145,7 +145,8 @@ TEST_CASE("codes: whatever revokes a mailed link revokes its code") {
     json proof = s.request_code("ann@example.org");
     proof["digits"] = s.code_of_mail(1);
     SUBCASE("a correction") {
-        s.ask(204, "PUT", "/sign_in/7/email?by_operator=1", {{"email", "anne@example.org"}});
+        s.ask(204, "PUT", "/sign_in/7/email?by_operator=1",
+              {{"email", "anne@example.org"}, {"replaces", "ann@example.org"}});
     }
     SUBCASE("a merge") {
         s.apply(auction::MergeAccounts{7, 8});

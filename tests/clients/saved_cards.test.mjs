@@ -403,12 +403,45 @@ describe('saved cards', () => {
     assert.equal(await agree(await join((await done('POST', '/me/device_link', {}, again)).link), 450), 200);
   });
 
+  it('an address that only the desk has typed leads to no card but its reader’s', async () => {
+    const sale = await newSale();
+    const { auction } = await done('POST', '/auctions',
+      { sale_id: sale.split('/')[2], name: 'Lamp', starting_bid: 1, buy_now_price: 90 });
+    for (const isCardFirst of [true, false]) {
+      const [email, guest] = [`typo-${isCardFirst}@example.org`, await newGuest()];
+      if (isCardFirst) await debtor(sale, undefined, guest);
+      await done('PUT', `/accounts/${guest.number}/email`, { email });
+      const stranger = await joinByMail(email);
+      if (!isCardFirst) await debtor(sale, undefined, guest);
+      const bill = `${sale}/invoices/${guest.number}`;
+      assert.doesNotMatch(JSON.stringify([await me(stranger), await get(bill, stranger)]), /"4242"/);
+      for (const [method, path, body] of [
+        ['POST', `/auctions/${auction.id}/bid`, { amount: 50 }],
+        ['POST', `/auctions/${auction.id}/buy_now`, {}],
+        ['POST', `${sale}/items/1/orders`, { amount: 50 }],
+        ['PUT', `${sale}/card_consent`, { up_to: 900 }],
+      ]) {
+        assert.equal((await api(method, path, body, stranger)).code, 'unconfirmed_email', path);
+      }
+      await done('POST', `${sale}/items/1/orders`, { amount: 5 }, guest);
+    }
+
+    const { number } = await newGuest();
+    await done('PUT', `/accounts/${number}/email`, { email: 'ivy@example.org' });
+    await debtor(sale, undefined, await joinByMail('ivy@example.org'));
+    const ivy = await joinByMail('ivy@example.org');
+    await done('PUT', `${sale}/card_consent`, { up_to: 400 }, ivy);
+    await done('POST', `/auctions/${auction.id}/bid`, { amount: 50 }, ivy);
+    assert.deepEqual((await me(ivy)).card_consents.map(({ up_to: upTo }) => upTo), [400]);
+  });
+
   it('a corrected address ends the consent until the card is saved again', async () => {
     const [sale, { number }] = [await newSale(), await newGuest()];
-    const giveAddress = (email) => done('PUT', `/accounts/${number}/email`, { email });
+    const giveAddress = (email, replaces) => (
+      done('PUT', `/accounts/${number}/email`, { email, replaces }));
     await giveAddress('typo@example.org');
     await debtor(sale, undefined, await joinByMail('typo@example.org'));
-    await giveAddress('tia@example.org');
+    await giveAddress('tia@example.org', 'typo@example.org');
     const tia = await joinByMail('tia@example.org');
     assert.deepEqual((await me(tia)).card_consents ?? [], []);
     assert.equal((await api('PUT', `${sale}/card_consent`, { up_to: 9 }, tia)).status, 403);
@@ -438,7 +471,8 @@ describe('saved cards', () => {
     fake.faults['sessions.create'] = Array(50).fill('lost');
     const asked = api('POST', `${bill}/checkout`, {});
     await eventually(() => assert.equal(fake.sessions.at(-1)?.customer_email, 'uma@example.com'));
-    await done('PUT', `/accounts/${number}/email`, { email: 'uma@example.org' });
+    await done('PUT', `/accounts/${number}/email`,
+      { email: 'uma@example.org', replaces: 'uma@example.com' });
     await eventually(() => assert.equal(fake.sessions.at(-1).customer_email, 'uma@example.org'), SLOW_MS);
     fake.faults = {};
     await asked;

@@ -99,7 +99,9 @@ export async function readPeopleOf(saleId, reading = readAccounts()) {
   return accounts.map((/** @type {Account} */ account) => {
     const holder = account.merged_into ?? account.number;
     const counts = byNumber.get(holder)?.paddle === own.get(holder);
-    return byNumber.get(account.number) ?? { ...account, paddle: counts ? account.paddle : null };
+    const guest = byNumber.get(account.number);
+    if (guest === undefined) return { ...account, paddle: counts ? account.paddle : null };
+    return { ...guest, former_staff: account.former_staff, limit_sale_id: account.limit_sale_id };
   });
 }
 
@@ -181,7 +183,16 @@ export function foundOf(guests, isSure) {
 }
 
 /**
- * @param {{limit: number | null, role?: string}} fields
+ * The `sale_id` of new accounts: a limit that is given in a sale ends with it. A rehearsal's guests
+ * keep theirs for the real sale.
+ * @param {{id: string, rehearsal?: boolean} | null} sale
+ */
+export function saleOfLimit(sale) {
+  return sale === null || sale.rehearsal ? null : sale.id;
+}
+
+/**
+ * @param {{limit: number | null, role?: string, sale_id?: string | null}} fields
  * @param {OnRetry} onRetry
  */
 export async function createAccount(fields, onRetry) {

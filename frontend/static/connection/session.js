@@ -1,7 +1,7 @@
 // Signs the user in and out, and keeps the identity up to date. Scripts cannot read the cookie, so
 // the page asks the server for the account behind it.
 
-import { ACCOUNT_DELAY_MS, LINK_CHECK_MS } from '../limits.js';
+import { ACCOUNT_DELAY_MS, LINK_CHECK_MS, ROLE_CHECK_MS } from '../limits.js';
 import { onReconnect } from './reconnects.js';
 import { jsonOf, orNull, read, request, timeoutSignal } from './requests.js';
 import { onIdentityDoubted, write } from './writes.js';
@@ -52,6 +52,7 @@ export function updateIdentitySoon(identity) {
 export function followIdentity({ identity, store }) {
   onIdentityDoubted(() => updateIdentity(identity));
   onReconnect(() => updateIdentity(identity));
+  followRole(identity);
   store.listen({
     auction: (before, after) => {
       const concerned = identity.is(before?.highest_bidder) || identity.is(after.highest_bidder);
@@ -60,6 +61,22 @@ export function followIdentity({ identity, store }) {
     discarded: (auction) => {
       if (identity.is(auction.highest_bidder)) updateIdentitySoon(identity);
     },
+  });
+}
+
+// No event tells a member of the staff that her role was taken, so her page asks. It then starts
+// anew, because its views, also the hidden ones, hold what she may no longer read.
+function followRole(identity) {
+  const check = () => { if (identity.isStaff && !document.hidden) updateIdentity(identity); };
+  setInterval(check, ROLE_CHECK_MS);
+  document.addEventListener('visibilitychange', check);
+  let before = identity.isStaff ? identity.account : null;
+  identity.listen(() => {
+    const { account } = identity;
+    const isOtherRole = before !== null && before.number === account?.number
+      && before.role !== account.role;
+    before = identity.isStaff ? account : null;
+    if (isOtherRole && !identity.isOperator) location.reload();
   });
 }
 

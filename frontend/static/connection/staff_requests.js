@@ -6,7 +6,6 @@ import { refusalText } from '../texts/refusals.js';
 import { texts } from '../texts/staff_texts.js';
 import { itemsPath } from './items.js';
 import { isRefusal, read, reasonIn, RequestError, reworded } from './requests.js';
-import { notifyField } from './ticket_mails.js';
 import { auctionPath, salePath, write } from './writes.js';
 
 /** @typedef {import('./writes.js').Method} Method */
@@ -259,9 +258,8 @@ export function enterOrder(saleId, itemId, order, onRetry, key) {
  * @param {Api.Order} order
  * @param {() => void} onRetry
  */
-export async function voidOrder(saleId, { id, item_id: itemId, seats }, onRetry) {
-  const fields = seats ? await notifyField(saleId) : null;
-  return send('DELETE', itemsPath(saleId, itemId, 'orders', id), fields, onRetry);
+export function voidOrder(saleId, { id, item_id: itemId }, onRetry) {
+  return send('DELETE', itemsPath(saleId, itemId, 'orders', id), null, onRetry);
 }
 
 /**

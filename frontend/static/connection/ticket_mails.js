@@ -2,22 +2,10 @@
 
 import { changeGuests, marksComing, readGuest } from './guests.js';
 import { read } from './requests.js';
-import { salePath } from './writes.js';
 
 /** @param {Api.Sale} sale */
 export function mailsTickets(sale) {
   return marksComing(sale) && !sale.rehearsal;
-}
-
-/**
- * The field with which a request mails each buyer whose seats it changes.
- * @param {string} saleId
- * @returns {Promise<{notify?: true}>}
- */
-export async function notifyField(saleId) {
-  /** @type {{sale: Api.Sale}} */
-  const { sale } = await read(salePath(saleId));
-  return mailsTickets(sale) ? { notify: true } : {};
 }
 
 /**

@@ -106,6 +106,7 @@ export class Identity {
   get mayBid() { return this.isOpenMode || BIDDING.includes(this.account?.role); }
   get maySell() { return this.isOpenMode || SELLING.includes(this.account?.role); }
   get mayAudit() { return AUDITING.includes(this.account?.role); }
+  get isStaff() { return this.mayAudit || this.isAtDesk; }
   get isAtDesk() { return DESK.includes(this.account?.role); }
 
   // True if the user may change another account, which has this role.
@@ -137,7 +138,8 @@ export class Identity {
   // An entry in the sale's guest list, or a saved card, replaces the account's limit. Null for any
   // amount.
   limitIn(saleId) {
-    return (this.consentIn(saleId) ?? this.#entryIn(saleId) ?? this.account)?.limit ?? null;
+    const own = this.account?.sale_limits.find(({ sale_id: id }) => id === saleId) ?? this.account;
+    return (this.consentIn(saleId) ?? this.#entryIn(saleId) ?? own)?.limit ?? null;
   }
 
   // { up_to, charged, limit } if the house may charge the user's saved card in this sale.
@@ -267,7 +269,8 @@ function readMe(raw) {
       limit: amount(account.limit), paddle: account.paddle, merged: account.merged ?? [],
       commitments: commitmentsOf(account),
       for_bidding: account.for_bidding === true, guest_of: account.guest_of ?? [],
-      card: account.card ?? null, may_consent: account.may_consent === true,
+      sale_limits: account.sale_limits ?? [],
+      card: account.card ?? null, may_consent: account.may_consent !== false,
       card_consents: account.card_consents ?? [], held_order: account.held_order ?? null,
       language: account.language,
     },

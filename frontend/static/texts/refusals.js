@@ -56,6 +56,7 @@ const BY_CODE = {
   card_amount: texts.paying.cardAmount,
   charge_pending: texts.card.pending,
   desk_session: texts.card.otherSession,
+  unconfirmed_email: texts.card.otherSession,
   no_delivery: texts.delivery.notOffered,
   address_needed: texts.delivery.addressWanted,
   postage_pending: texts.delivery.waits,

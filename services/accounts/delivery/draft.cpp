@@ -8,6 +8,7 @@
 #include "services/accounts/mails/bill_text.h"
 #include "services/accounts/mails/event_mails.h"
 #include "services/contract/input.h"
+#include "services/contract/person.h"
 
 namespace gavel::accounts {
 namespace {
@@ -88,6 +89,14 @@ std::string sale_path(std::uint64_t sale_id) {
 
 std::string invoice_path(std::uint64_t sale_id, AccountNumber buyer) {
     return sale_path(sale_id) + "/invoices/" + std::to_string(buyer);
+}
+
+// The query that reads a bill for a mail. If only the desk has typed the recipient's address, the
+// bill lacks the postal address and the card's digits.
+std::string query_for(const Holder& recipient) {
+    const std::uint64_t origin =
+        origin_of(recipient.person, email_identity(recipient.text("email")), recipient.account);
+    return "?level=linearizable" + (origin == 0 ? "" : "&origin=" + std::to_string(origin));
 }
 
 }  // namespace
@@ -256,7 +265,7 @@ Task<> Draft::read_sale_of(std::string sale_id, std::vector<std::uint64_t> lot_i
 // them, and 0 to the others.
 Task<> Draft::read_cost_of(std::string sale_id, std::vector<std::uint64_t> lot_ids) {
     std::string target = "/sales/" + sale_id + "/invoices/" + std::to_string(holder_.account) +
-                         "?level=linearizable&cost_of=";
+                         query_for(holder_) + "&cost_of=";
     for (const std::uint64_t lot : lot_ids) target += std::to_string(lot) + ',';
     const json answer = co_await directory_.get(target);
     Money cost = money_of_sum(answer.at("cost"));
@@ -284,7 +293,7 @@ Task<> Draft::read_offers() {
 
 Task<> Draft::read_credit(std::string sale_id, std::uint64_t lot_id) {
     const std::string path = invoice_path(parse_id(sale_id).value_or(0), holder_.account);
-    const json answer = co_await directory_.get(path + "?level=linearizable");
+    const json answer = co_await directory_.get(path + query_for(holder_));
     const Money balance = money_of_sum(answer.at("invoice").at("balance"));
     if (balance.units < 0) lots_[lot_id].credit = {-balance.units};
 }
@@ -305,7 +314,7 @@ Task<> Draft::read_debts() {
 
 Task<> Draft::read_open_bill(std::uint64_t sale_id) {
     const json answer =
-        co_await directory_.get(invoice_path(sale_id, holder_.account) + "?level=linearizable");
+        co_await directory_.get(invoice_path(sale_id, holder_.account) + query_for(holder_));
     const json& invoice = answer.at("invoice");
     const std::string delivery = text_member(invoice.value("delivery", json::object()), "state");
     if (invoice.at("balance") <= 0 || delivery == "needs_postage") co_return;
@@ -344,7 +353,7 @@ void Draft::add_debts(const json& page) {
 Task<> Draft::read_invoices() {
     for (const std::uint64_t sale_id : sales_) {
         json answer =
-            co_await directory_.get(invoice_path(sale_id, addressed_) + "?level=linearizable");
+            co_await directory_.get(invoice_path(sale_id, addressed_) + query_for(holder_));
         json& invoice = answer.at("invoice");
         const json documents = std::exchange(invoice.at("documents"), {});
         for (const json& document : documents) {
@@ -366,9 +375,9 @@ Task<> Draft::read_invoices() {
 // no mail is sent.
 Task<> Draft::read_gift_receipts() {
     for (const std::uint64_t sale_id : sales_) {
-        const std::string target =
-            invoice_path(sale_id, holder_.account) +
-            "/gift_receipt?level=linearizable&mailed=" + std::to_string(*numbers_.begin());
+        const std::string target = invoice_path(sale_id, holder_.account) + "/gift_receipt" +
+                                   query_for(holder_) +
+                                   "&mailed=" + std::to_string(*numbers_.begin());
         try {
             const json answer = co_await directory_.get(target);
             const json& receipt = answer.at("gift_receipt");
@@ -385,7 +394,7 @@ Task<> Draft::read_gift_receipts() {
 Task<> Draft::read_card_payment() {
     if (sales_.empty()) co_return;
     const std::string path = invoice_path(*sales_.begin(), holder_.account);
-    const json answer = co_await directory_.get(path + "?level=linearizable");
+    const json answer = co_await directory_.get(path + query_for(holder_));
     const json& invoice = answer.at("invoice");
     if (kind_ != Notice::Kind::charge_failed || invoice.at("balance") > 0) {
         papers_.push_back({{"invoice", invoice},
@@ -421,7 +430,7 @@ Task<> Draft::read_parcel() {
     if (sales_.empty()) co_return;
     for (AccountNumber buyer = addressed_;; buyer = holder_.account) {
         const std::string path = invoice_path(*sales_.begin(), buyer);
-        const json answer = co_await directory_.get(path + "?level=linearizable");
+        const json answer = co_await directory_.get(path + query_for(holder_));
         const json& invoice = answer.at("invoice");
         for (json parcel :
              invoice.value("delivery", json::object()).value("parcels", json::array())) {

@@ -172,7 +172,8 @@ Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& 
     }
     const std::string amount = head.amount({paper.at("amount_units")}, invoice.at("currency"));
     const std::string sale = text_member(invoice, "sale_name");
-    const std::string last4 = card.value("last4", "none");
+    const std::string digits = text_member(card, "last4");
+    const std::string last4 = digits.empty() ? "none" : digits;
     const auto say = [&](const std::string& key) {
         return head.say(key, {{"house", head.house},
                               {"sale", sale},

@@ -38,6 +38,10 @@ std::string MailedLink::secret(const Sealer& sealer) const {
         out.u8(static_cast<std::uint8_t>(text->size()));
         out.raw(*text);
     }
+    if (origin != 0 || confirms) {
+        out.u64(origin);
+        out.u8(confirms ? 1 : 0);
+    }
     return std::string(mailed_link_prefix) + sealer.encrypt(out.bytes());
 }
 
@@ -55,6 +59,10 @@ std::optional<MailedLink> MailedLink::read(std::string_view secret, const Sealer
         *text = in.raw(in.u8());
     }
     if (!in.at_end()) link.region = in.raw(in.u8());  // the links of release 0.4 have none
+    if (!in.at_end()) {
+        link.origin = in.u64();
+        link.confirms = in.u8() != 0;
+    }
     return link;
 }
 

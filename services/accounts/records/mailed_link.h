@@ -48,6 +48,9 @@ struct MailedLink {
     std::string email = {};
     std::string language = {};  // of the person who asked for it; "": unknown
     std::string region = {};    // likewise
+    // With `new_address`: the origin (contract/person.h) of the session that asked for the link.
+    std::uint64_t origin = 0;
+    bool confirms = false;  // the account's owner has typed the address that the desk had entered
 
     // Begins with mailed_link_prefix.
     std::string secret(const Sealer& sealer) const;

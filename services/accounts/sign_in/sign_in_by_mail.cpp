@@ -69,7 +69,8 @@ Task<Response> SignInHandler::mail_link(JSONRequest request) {
                     .account = object.value("account", house_account),
                     .email = read_email(object),
                     .language = read_language(object),
-                    .region = read_region(object)};
+                    .region = read_region(object),
+                    .origin = object.value("origin", std::uint64_t{0})};
     const std::string mailbox =
         to_hex(bytes_of(hmac_sha256(parts_.secret, mailbox_of(link.email))));
     const std::uint64_t auction_id = parse_id(text_member(object, "auction_id")).value_or(0);
@@ -122,6 +123,7 @@ Task<MailedLink> SignInHandler::choose_use(MailedLink link, Caller caller) {
     Holder holder = co_await parts_.directory.find(email_identity(link.email));
     if (holder.account != house_account) {
         link.use = Use::sign_in;
+        link.confirms = link.account == holder.account && link.origin == 0;
     } else if (link.account == house_account) {
         link.use = Use::sign_up;
     } else {
@@ -215,8 +217,9 @@ Task<Response> SignInHandler::follow(MailedLink link, LinkUse use) {
 }
 
 Task<Holder> SignInHandler::change_address(MailedLink link, Holder holder) {
-    const json change{{"patch", with_address(link.email, link.language, link.region)},
-                      {"if_revocations", link.revocations}};
+    json patch = with_address(link.email, link.language, link.region);
+    if (link.origin != 0) patch["origins"][email_identity(link.email)] = link.origin;
+    const json change{{"patch", patch}, {"if_revocations", link.revocations}};
     Holder changed = co_await parts_.directory.change(holder.account, change);
     tasks_.add(inform_former_address(std::move(holder)));
     co_return changed;
@@ -239,11 +242,18 @@ Task<Response> SignInHandler::note_use(MailedLink link, Holder holder, std::uint
         patch["language"] = link.language;
     }
     if (!link.region.empty() && link.region != holder.text("region")) patch["region"] = link.region;
+    const std::string identity =
+        email_identity(link.use == Use::message ? holder.text("email") : link.email);
+    if (link.confirms && origin_of(holder.person, identity, holder.account) != 0) {
+        patch["desk_emails"][identity] = nullptr;
+        patch["origins"][identity] = nullptr;
+    }
     if (!patch.empty()) holder = co_await parts_.directory.patch(holder.account, patch);
     const char* const proof = use.is_by_code             ? "code"
                               : link.use == Use::message ? "message"
                                                          : "mail";
-    co_return proved(holder.account, revocations, proof);
+    co_return proved(holder.account, revocations, proof,
+                     origin_of(holder.person, identity, holder.account));
 }
 
 }  // namespace gavel::accounts

@@ -68,7 +68,7 @@ Task<Response> SignInHandler::use_provider(json object) {
     person["subjects"][subject] = true;
     const Holder holder =
         co_await parts_.directory.sign_up(subject_identity(subject), person, nullptr);
-    co_return proved(holder.account, holder.revocations, "provider");
+    co_return proved(holder.account, holder.revocations, "provider", 0);
 }
 
 }  // namespace gavel::accounts

@@ -17,9 +17,11 @@ namespace gavel::accounts {
 
 using nlohmann::json;
 
-Response proved(AccountNumber account, std::uint32_t revocations, const char* proof) {
-    return JSONResponse(200,
-                        {{"account", account}, {"revocations", revocations}, {"proof", proof}});
+Response proved(AccountNumber account, std::uint32_t revocations, const char* proof,
+                std::uint64_t origin) {
+    return JSONResponse(
+        200,
+        {{"account", account}, {"revocations", revocations}, {"proof", proof}, {"origin", origin}});
 }
 
 namespace {
@@ -118,15 +120,16 @@ Task<Response> SignInHandler::give_address(JSONRequest request) {
         throw HTTPError({409, "has_address"}, other_email_message);
     }
     if (!known.empty()) {
-        if (request.query("by_operator") == "1") {
+        if (request.query("by_operator") == "1" && !expected.empty()) {
             co_return co_await correct_address(number, known, email);
         }
         throw HTTPError({409, "has_address"},
-                        "this account has an address: its holder can change it, and an "
-                        "operator can correct one that the desk has entered");
+                        "this account has an address: its holder can change it, and an operator "
+                        "can correct one that the desk has entered by naming it in replaces");
     }
     json patch = with_address(email, "", "");
     patch["desk_emails"][email_identity(email)] = true;
+    patch["origins"][email_identity(email)] = new_origin(text_member(patch, "key"));
     const json change{{"patch", patch}, {"if_record", holder.record}};
     co_await parts_.directory.change(number, change);
     co_return no_content();
@@ -170,7 +173,8 @@ Task<Response> SignInHandler::use_passkey(json object) {
         if (contradicts_records(error)) throw wrong_passkey();
         throw;
     }
-    co_return proved(holder.account, holder.revocations, "passkey");
+    co_return proved(holder.account, holder.revocations, "passkey",
+                     origin_of(holder.person, passkey_identity(response.id), holder.account));
 }
 
 json SignInHandler::read_patch(const json& object) const {
@@ -213,6 +217,11 @@ Task<Response> SignInHandler::change_account(JSONRequest request) {
     for (const auto& known : present.items()) {
         const auto again = json::json_pointer("/passkeys") / known.key();
         if (patch.contains(again) && !patch[again].is_null()) patch["passkeys"].erase(known.key());
+    }
+    if (const std::uint64_t origin = request.query_number("origin", UINT64_MAX).value_or(0)) {
+        const json added = patch.value("passkeys", json::object());
+        for (const auto& one : added.items())
+            patch["origins"][passkey_identity(one.key())] = origin;
     }
     json change{{"patch", patch}};
     // Removing the address raises the count, so with a condition it could not be repeated.

@@ -100,6 +100,7 @@ class SignInHandler : public JSONRequestHandler {
 // "message" for the link in a mail about lots, "passkey" or "provider". `revocations` is the
 // account's count at the time of the proof, so that a later revocation also stops the rest of the
 // sign-in.
-Response proved(AccountNumber account, std::uint32_t revocations, const char* proof);
+Response proved(AccountNumber account, std::uint32_t revocations, const char* proof,
+                std::uint64_t origin);
 
 }  // namespace gavel::accounts

@@ -447,6 +447,37 @@ void respell_earlier(std::string& name, const Auction& auction) {
     LatestSpellings(auction).respell(name, comparable);
 }
 
+// True if the action changes the account's saved card, or may add to a bill that it pays.
+bool reaches_card(const Action& action, AccountNumber account, const AuctionBook& book,
+                  const Auction* auction) {
+    return visit_requested(action, [&]<class T>(const T& known) {
+        if (std::is_same_v<T, RemoveCard> || std::is_same_v<T, ConsentToCharges>) return true;
+        if (std::is_same_v<T, StartCheckout> || std::is_same_v<T, ChangeSeats> ||
+            std::is_same_v<T, VoidOrder>) {
+            return false;
+        }
+        if constexpr (std::is_same_v<T, PlaceOrder>) {
+            if (!known.return_url.empty()) return false;  // it is paid at once
+        }
+        const Sale* sale = book.sales().find(auction == nullptr ? 0 : auction->sale_id());
+        if constexpr (requires { SaleId{known.sale_id}; }) sale = book.sales().find(known.sale_id);
+        return sale != nullptr && agreed_units(*sale, book.accounts(), account) > 0;
+    });
+}
+
+void require_own_card(const Action& action, const CallingAccount& caller, const AuctionBook& book,
+                      const Auction* auction) {
+    if (caller.origin == 0) return;
+    const SavedCard* const card = book.accounts().cards().find(caller.number);
+    if (card == nullptr || !card->is_hidden_from(caller.origin)) return;
+    if (!reaches_card(action, caller.number, book, auction)) return;
+    throw HTTPError({403, "unconfirmed_email"},
+                    "only the desk has entered the e-mail address with which you signed in, so you "
+                    "cannot use the account's saved card: save a card here, or use the device on "
+                    "which it was saved",
+                    account_headers(caller));
+}
+
 }  // namespace
 
 CallingAccount find_account(const Caller& caller, const AccountTable& accounts,
@@ -459,14 +490,25 @@ CallingAccount find_account(const Caller& caller, const AccountTable& accounts,
     }
     const Account& account = *accounts.find(credential->account);
     const bool is_limited = credential->is_limited(account.rights.role);
+    // An address that the desk has typed proves nothing but the cards that its reader has saved.
+    const SavedCard* const card = accounts.cards().find(credential->account);
+    const bool is_proved =
+        credential->is_proved &&
+        (credential->origin == 0 || (card != nullptr && card->origin == credential->origin));
     return {is_limited ? Role::bidder : account.rights.role,
             credential->account,
             account.state,
             credential->kind == CredentialKind::token,
             is_limited,
-            credential->is_proved,
+            is_proved,
             id_of(credential->sha256),
-            credential->is_from_code};
+            credential->is_from_code,
+            credential->origin};
+}
+
+const SavedCard* card_of(const CallingAccount& caller, const AccountTable& accounts) {
+    const SavedCard* const card = accounts.cards().find(caller.number);
+    return card != nullptr && card->is_hidden_from(caller.origin) ? nullptr : card;
 }
 
 CallingAccount find_reader(const Caller& caller, const AccountTable& accounts,
@@ -508,6 +550,7 @@ void require(AccessMode mode, Right right, const CallingAccount& caller, Relatio
 
 void authorize(Action& action, const CallingAccount& caller, AccessMode mode,
                const AuctionBook& book, const Auction* auction) {
+    require_own_card(action, caller, book, auction);
     std::visit(Authorization(caller, mode, book, auction), action);
 }
 

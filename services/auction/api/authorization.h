@@ -28,6 +28,7 @@ struct CallingAccount {
     bool is_proved = false;  // likewise
     CredentialId credential = 0;
     bool is_from_code = false;  // see Credential
+    std::uint64_t origin = 0;   // likewise
 
     std::string name() const { return name_of_account(number); }
 };
@@ -52,6 +53,9 @@ void require(AccessMode mode, Right right, const CallingAccount& caller, Relatio
 // names; null when there is none. Throws HTTPError.
 void authorize(Action& action, const CallingAccount& caller, AccessMode mode,
                const AuctionBook& book, const Auction* auction);
+
+// The account's saved card, unless it is hidden from this caller; null if there is none.
+const SavedCard* card_of(const CallingAccount& caller, const AccountTable& accounts);
 
 // Checks of free names in open mode. Both are empty in a house without them, and can throw
 // HTTPError.

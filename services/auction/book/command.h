@@ -325,6 +325,11 @@ struct AccountRights {
     // The most that it may spend in total, in units of Money: at most limits::max_money_units, or
     // any_amount.
     std::int64_t limit_units = 0;
+    // Nobody has chosen the limit. It is any_amount, but a sale's `guest_limit` takes its place.
+    bool follows_sale = false;
+    SaleId sale_id = 0;  // the limit counts only in this sale and in rehearsals; 0: everywhere
+
+    std::int64_t units_outside_sales() const { return sale_id == 0 ? limit_units : 0; }
     bool operator==(const AccountRights&) const = default;
 };
 
@@ -382,6 +387,7 @@ struct AddCredential {
     // outcome is `link_used`.
     std::optional<std::uint32_t> if_revocations = {};
     bool is_from_code = false;  // see Credential
+    std::uint64_t origin = 0;   // likewise
     bool operator==(const AddCredential&) const = default;
 };
 

@@ -366,8 +366,10 @@ LimitScope scope_of(const Auction& auction) {
 Cost cost_to_leader(const Auction& auction) {
     if (is_over(auction.status)) {
         const AuctionResult result = current_result(auction);
+        const bool is_paid =
+            !auction.place && auction.settlement && auction.settlement->paid_us != 0;
         return {account_named(result.winner), auction.amount_due(result.price).units,
-                scope_of(auction)};
+                scope_of(auction) | (is_paid ? paid_lots : 0)};
     }
     if (auction.bids.empty()) return {};
     const Bid& last = auction.bids.back();

@@ -58,6 +58,11 @@ void check_sign_in_change(const CallerAccount& caller, const json& object) {
     }
 }
 
+// What a session enters has its origin (contract/person.h).
+std::string origin_query(const CallerAccount& caller) {
+    return caller.origin == 0 ? "" : "?origin=" + std::to_string(caller.origin);
+}
+
 Response account_answer(const json& account) {
     return JSONResponse(200, {{"account", account}});
 }
@@ -174,7 +179,7 @@ Task<Response> AccountsAPI::create_accounts(JSONRequest request) {
                                          std::to_string(limits::max_new_accounts));
     }
     std::vector<std::string> secrets(count.get<std::size_t>());
-    json body = members(object, {"limit", "paddle", "paddles"});
+    json body = members(object, {"limit", "sale_id", "paddle", "paddles"});
     body["count"] = count;
     body["role"] = object.value("role", json(to_string(Role::bidder)));
     body["lifetime_s"] = read_lifetime(request, parts_.host.wall_clock_us(),
@@ -260,7 +265,7 @@ Task<Response> AccountsAPI::change_own_sign_in(JSONRequest request, CallerCheck 
     check_sign_in_change(*caller, object);
     if (object.contains("email")) {
         if (!object["email"].is_null()) {
-            co_return co_await parts_.sign_in.mail_link(request, number);
+            co_return co_await parts_.sign_in.mail_link(request, caller);
         }
         const json account = co_await parts_.people.read_account(request, number, true);
         if (account.value("has_open_business", false)) {
@@ -270,7 +275,7 @@ Task<Response> AccountsAPI::change_own_sign_in(JSONRequest request, CallerCheck 
                 "win one, owe money or have a credit. You can replace it with another address");
         }
     }
-    co_return co_await send_body(request, sign_in_path(number));
+    co_return co_await send_body(request, sign_in_path(number) + origin_query(*caller));
 }
 
 Task<Response> AccountsAPI::merge_account(JSONRequest request) {
@@ -287,7 +292,7 @@ Task<Response> AccountsAPI::set_address(JSONRequest request, CallerCheck check) 
     if (!caller->is_at_desk()) require_own_or_operator(*caller, number);
     const json account = co_await parts_.people.read_account(request, number, false);
     if (has_staff_role(account)) require_own_or_operator(*caller, number);
-    co_return co_await send_body(request, name_path(number) + "/address");
+    co_return co_await send_body(request, name_path(number) + "/address" + origin_query(*caller));
 }
 
 // An address signs in, so this gives no more than the link that the desk can make for a guest.
@@ -310,6 +315,8 @@ Task<Response> AccountsAPI::send_body(const JSONRequest& request, std::string pa
 
 Task<Response> AccountsAPI::delete_account(JSONRequest request, CallerCheck check) {
     const AccountNumber number = account_of(request);
+    const json body = try_parse_json(request.body());
+    const bool is_forced = body.is_object() && read_optional_flag(body, "force");
     const auto caller = co_await check;
     require_own_or_operator(*caller, number);
     // An account that has deleted itself cannot repeat the request. So the accounts service, which
@@ -317,8 +324,9 @@ Task<Response> AccountsAPI::delete_account(JSONRequest request, CallerCheck chec
     object_for(request, co_await parts_.people.ask(following(request, "GET", "/readyz")));
 
     const json deletion{{"state", to_string(AccountState::deleted)}};
-    Response marked = co_await parts_.writes.call(
-        following(request, "PATCH", account_path(number), json_text(deletion)));
+    const std::string target = account_path(number) + (is_forced ? "?force=1" : "");
+    Response marked =
+        co_await parts_.writes.call(following(request, "PATCH", target, json_text(deletion)));
     if (marked.status == 401) {
         // The write is repeated if its answer is lost, and the first attempt may have ended the
         // cookie.
@@ -329,11 +337,7 @@ Task<Response> AccountsAPI::delete_account(JSONRequest request, CallerCheck chec
         object_for(request, marked);
     }
 
-    Response erased = co_await parts_.people.ask(following(request, "DELETE", name_path(number)));
-    if (const auto warning = marked.headers.find(api::warning_header)) {
-        erased.headers.set(api::warning_header, *warning);
-    }
-    co_return erased;
+    co_return co_await parts_.people.ask(following(request, "DELETE", name_path(number)));
 }
 
 // ---- The audit log and messages ----------------------------------------------------------------

@@ -78,13 +78,13 @@ Task<Response> CredentialsAPI::create_link(const JSONRequest& request) {
     const std::int64_t now_us = parts_.host.wall_clock_us();
     const std::int64_t lifetime_s =
         read_lifetime(request, now_us, limits::link_seconds, limits::max_link_seconds);
-    json credential = members(object, {"account", "role", "limit", "uses"});
+    json credential = members(object, {"account", "role", "limit", "uses", "sale_id"});
     const bool creates_accounts = credential.value("account", json()).is_null();
     if (!creates_accounts && credential.size() > 1) {
         throw invalid_field(
             "account",
-            "role, limit and uses are not allowed in a link to an existing account: leave them "
-            "out");
+            "role, limit, sale_id and uses are not allowed in a link to an existing account: leave "
+            "them out");
     }
     const bool keeps_others = read_optional_flag(object, "keep_others");
     if (!creates_accounts && !keeps_others) credential["replaces_links"] = true;
@@ -143,8 +143,9 @@ Task<Response> CredentialsAPI::list_links(JSONRequest request) {
         co_await read_credentials(request, "account=" + std::to_string(house_account));
     json links = json::array();
     for (const auto& credential : list.at("credentials")) {
-        links.push_back(members(credential, {"id", "created_at", "expires_at", "uses", "role",
-                                             "limit", "maker", "account"}));
+        links.push_back(
+            members(credential, {"id", "created_at", "expires_at", "uses", "role", "limit",
+                                 "limit_by_sale", "sale_id", "maker", "account"}));
     }
     co_return credentials_answer(list, "links", std::move(links));
 }

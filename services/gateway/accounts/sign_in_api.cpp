@@ -122,13 +122,13 @@ Task<Response> SignInAPI::sign_in(const JSONRequest& request) {
         guest);
 }
 
-Task<Response> SignInAPI::mail_link(JSONRequest request, std::optional<AccountNumber> account) {
+Task<Response> SignInAPI::mail_link(JSONRequest request, std::optional<CallerAccount> caller) {
     json link{{"email", text_member(request.object(), "email")},
               {"auction_id", read_optional_text(request.object(), "auction_id")},
               {"client", request.client()},
               {"language", language_of(request)},
               {"region", reader_region(request)}};
-    if (account) link["account"] = *account;
+    if (caller) link.update({{"account", caller->number}, {"origin", caller->origin}});
     link.update(members(request.object(), {"page", "with_code"}));
     const bool with_code = read_optional_flag(link, "with_code");
     const ServiceRequest mail =
@@ -147,7 +147,7 @@ Task<Response> SignInAPI::prove(JSONRequest request, json proof, Guest guest) {
               {"kind", "link"},
               {"lifetime_s", limits::admission_seconds},
               {"proof", text_member(identity, "proof")}};
-    link.update(members(identity, {"account", "revocations"}));
+    link.update(members(identity, {"account", "revocations", "origin"}));
     Response made = co_await parts_.writes.call(
         following(from_house(request), "POST", "/credentials", json_text(link)));
     if (made.status >= 300) co_return made;

@@ -51,7 +51,7 @@ class SignInAPI {
 
     // Sends a link to the `email` of the request. It signs in to this account, unless the address
     // has one.
-    Task<Response> mail_link(JSONRequest request, std::optional<AccountNumber> account);
+    Task<Response> mail_link(JSONRequest request, std::optional<CallerAccount> caller);
 
   private:
     // A person who signs in.

@@ -25,11 +25,13 @@ std::optional<CallerAccount> parse_caller(const json& answer) {
     caller.has_token = answer.value("has_token", false);
     caller.is_for_bidding = answer.value("for_bidding", false);
     caller.is_consignor = answer.value("is_consignor", false);
+    caller.origin = answer.value("origin", std::uint64_t{0});
     caller.limit = answer.at("limit");
     caller.committed = answer.at("committed");
     caller.secret_bids = answer.value("secret_bids", json());
-    caller.details = members(answer, {"commitments", "paddle", "merged", "guest_of", "card",
-                                      "may_consent", "card_consents", "held_order", "from_code"});
+    caller.details = members(
+        answer, {"commitments", "paddle", "merged", "guest_of", "card", "may_consent",
+                 "card_consents", "held_order", "from_code", "sale_limits", "limit_sale_id"});
     for (const auto& entry : answer.value("guest_of", nlohmann::json::array())) {
         const bool is_automatic =
             entry.contains("limit_by_card") || entry.contains("limit_by_ticket");

@@ -20,6 +20,7 @@ struct CallerAccount {
     bool is_for_bidding = false;     // the account has more rights than this credential gives
     bool has_limit_in_sale = false;  // by a guest list, and above 0
     bool is_consignor = false;       // in a sale
+    std::uint64_t origin = 0;        // of the credential; see contract/person.h
     // Numbers for clients, as the auction service renders them.
     nlohmann::json limit = nullptr;  // null: any amount
     nlohmann::json committed = 0.0;

@@ -181,3 +181,26 @@ scenario('People has the paddles of the sale, and adds a helper', async (dashboa
   await field(page.locator('.guests-page'), `approve-${bob.number}`).click();
   await page.getByText('Bob can bid.').waitFor();
 });
+
+scenario('a helper whose role is taken loses her page, and does not wait', async (dashboard, gavel) => {
+  const { page } = dashboard;
+  const house = await Account.join(gavel, gavel.makeSignInLink(), 'Otto');
+  await house.invite('Zoe Secret');
+  const [{ number, link }] = await house.makeCards(1, 0, 'clerk');
+  await dashboard.go(new URL(link).hash);
+  await dashboard.join('Hedda');
+  await dashboard.go('#/operators/people');
+  await page.getByText('Zoe Secret').first().waitFor();
+  const reloaded = page.waitForEvent('load', { timeout: 30_000 });
+  await house.request('PATCH', `/api/accounts/${number}`, { role: 'bidder' });
+  await reloaded;
+  assert.doesNotMatch(await page.content(), /Zoe Secret/);
+
+  await house.invite('Wanda', 0);
+  await page.context().clearCookies();
+  await page.reload();
+  await atDesk(dashboard, gavel);
+  await dashboard.go('#/operators/people');
+  await page.locator('.waiting-guests').filter({ visible: true }).waitFor();
+  await expectCount(page.locator(`[name="approve-${number}"]`), 0);
+});

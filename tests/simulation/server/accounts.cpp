@@ -158,6 +158,7 @@ void Accounts::add_credential(Account& account, std::function<void()> then) {
         {{"sha256", sha256_text(secret)},
          {"kind", "token"},
          {"account", account.number},
+         {"origin", account.credentials.size()},
          {"lifetime_s", lifetime_s}},
         [&account, secret, then = std::move(then)](const Response& answer) {
             account.credentials.push_back({secret, parse_json(answer.body)["id"]});

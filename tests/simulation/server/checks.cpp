@@ -32,6 +32,7 @@ struct Event {
     std::string auction_id;
     std::string name;        // of the auction or the bidder; of an edit: the new one
     std::int64_t units = 0;  // of the bid or the price
+    bool is_paid = false;
 };
 using BidName = std::pair<std::string, std::int64_t>;  // the bidder and the units
 
@@ -99,7 +100,8 @@ bool Log::read() {
                                type_of(event),
                                std::to_string(event["auction_id"].get<std::uint64_t>()),
                                event.value("bidder", event.value("name", "")),
-                               std::llround(event.value("amount", 0.0) * Money::units_per_whole)});
+                               std::llround(event.value("amount", 0.0) * Money::units_per_whole),
+                               event.value("settlement", json::object()).contains("paid_at")});
         }
         after = (*page)["index"];
     }
@@ -356,8 +358,8 @@ Log::Commitments Log::commitments(
         if (event.type != "bid" && event.type != "settled") continue;
         const Event*& highest = leading[event.auction_id];
         if (highest != nullptr) sums[highest->name] -= highest->units;
-        highest = &event;
-        sums[event.name] += event.units;
+        highest = event.is_paid ? nullptr : &event;  // a paid lot frees the limit
+        if (!event.is_paid) sums[event.name] += event.units;
         after_bid(event, sums[event.name]);
     }
     return sums;

@@ -181,7 +181,7 @@ void Doorkeeper::merge(AccountNumber guest, AccountNumber into) {
 }
 
 void Doorkeeper::erase(AccountNumber guest) {
-    demand("PATCH", "/accounts/" + std::to_string(guest), {{"state", "deleted"}},
+    demand("PATCH", "/accounts/" + std::to_string(guest) + "?force=1", {{"state", "deleted"}},
            [this, guest](const json&) {
                std::erase(guests_, guest);
                for (auto& [sale, list] : lists_) list.erase(guest);

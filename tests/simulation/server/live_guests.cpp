@@ -89,7 +89,8 @@ void LiveGuests::suspend(const std::string& guest) {
 }
 
 void LiveGuests::remove(const std::string& guest) {
-    writer_.write("PATCH", path_of_guest(guest), {{"state", "deleted"}}, [=, this](const json&) {
+    const std::string target = path_of_guest(guest) + "?force=1";
+    writer_.write("PATCH", target, {{"state", "deleted"}}, [=, this](const json&) {
         ++world_.statistics().workload["live guests deleted"];
         exclude(guest, false);
     });

@@ -12,7 +12,7 @@ from urllib.parse import urlsplit
 
 import jsonschema
 
-from harness.accounts import Person, people
+from harness.accounts import Person, people, sign_in
 from harness.fake_stripe import start_fake_stripe
 from harness.gavel_process import OPERATOR, ROOT, Platform, free_port
 from harness.health import wait_verdict
@@ -532,6 +532,16 @@ class Walk(SystemTest):
             self.walk(method, path, status, body, account=buyer.number, **sale)
         self.walk("GET", "/api/settlement", 200, query="?sale_id=" + sale["sale_id"])
 
+    def walk_limits_of_sales(self) -> None:
+        body = {"name": "Fair", "currency": "EUR", "guest_limit": 50}
+        sale = self.walk("POST", "/api/sales", 201, body).json["sale"]["id"]
+        self.walk("POST", "/api/links", 201, {"uses": 2, "sale_id": sale})
+        for fields in {"sale_id": sale}, {"role": "clerk"}:
+            [slip] = self.walk("POST", "/api/accounts", 201, fields).json["accounts"]
+            self.walk("PATCH", "/api/accounts/{account}", 200, {"role": "bidder"},
+                      account=slip["number"])
+        self.walk("GET", "/api/me", 200, headers=sign_in(self.gavel, slip["link"]).headers)
+
     def walk_papers(self, sale_id: str, consignor: Person) -> None:
         sale = "/api/sales/{sale_id}"
         invoice, statement = sale + "/invoices/{account}", sale + "/statements/{account}"
@@ -804,7 +814,9 @@ class Walk(SystemTest):
                       {"email": "second@example.org", "replaces": present}, account=ann)
         self.walk("GET", account, 200, account=ann)
         self.walk("DELETE", account, 204, account=ann)
-        poster = self.walk("POST", "/api/links", 201, {"uses": 10, "limit": 50}).json["id"]
+        poster = self.walk("POST", "/api/links", 201,
+                           {"uses": 10, "limit": 50, "sale_id": None}).json["id"]
+        self.walk_limits_of_sales()
         self.walk("POST", "/api/links", 201, {"account": self.operator.number})
         self.walk("GET", "/api/links", 200)
         self.walk("DELETE", "/api/links/{link_id}", 204, link_id=poster)

@@ -128,8 +128,7 @@ class Receipts(ReceiptsTest):
         self.pay(invoice_path(self.gala, guest), 70)
         path = f"/accounts/{guest.number}"
         self.assert_has(self.ask("GET", path + "/unsettled")["sales"][0], waiting_receipts=1)
-        deleted = self.gavel.call("DELETE", "/api" + path, None, OPERATOR)
-        self.assertIn("loses 1 waiting gift receipt", deleted.headers["gavel-warning"])
+        self.assertIn("waits for 1 gift receipt", self.ask("DELETE", path, None, 409)["error"])
 
     def test_a_receipt_waits_as_open_work_until_its_giver_has_a_name(self) -> None:
         [guest] = people(self.gavel, 1)

@@ -87,7 +87,7 @@ class Restarts(RecordsTest, RestoreTest):
         documents = self.invoice(self.anns)["documents"]
         self.assertEqual([document["house"] for document in documents],
                          [HOUSE, HOUSE, {**HOUSE, "address": "9 Hill"}])
-        self.ask("DELETE", self.account, status=204)
+        self.ask("DELETE", self.account, {"force": True}, 204)
         for text in ("Uninvoiced", "ann@example"):
             wait_for(lambda: not files_with(text, self.gavel.folder), 30, f"no file has {text}")
         self.assertEqual(self.addressees(), [first, first, second, (None, None)])

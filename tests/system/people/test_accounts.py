@@ -327,7 +327,7 @@ class Deletion(AccountsTest):
         path = f"/api/accounts/{guest.number}"
         refused = self.gavel.call("DELETE", path, headers=guest.headers)
         self.assert_answer(refused, 409)  # the guest has just won
-        self.assert_answer(self.gavel.call("DELETE", path, headers=OPERATOR), 204)
+        self.assert_answer(self.gavel.call("DELETE", path, {"force": True}, OPERATOR), 204)
         self.assertEqual(self.files_with_the_name(), [])
         self.assert_answer(self.gavel.call("GET", "/api/accounts", headers=guest.headers), 401)
         proof = self.gavel.call("GET", f"/api/auctions/{auction}/proof").text

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""An operator corrects an e-mail address that the desk has mistyped, and its reader is shut out."""
+"""The reader of an e-mail address that the desk has mistyped, and its correction by an operator."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import re
 from harness import passkey
 from harness.accounts import ACCOUNTS, Person, cards, change, people, sign_in, with_token
 from harness.gavel_process import CLUSTER
-from harness.invoices import InvoicesTest
+from harness.invoices import InvoicesTest, invoice_path
 from harness.machines import MachinesTest, files_with
 from harness.mail_server import link_in, text_of
 from harness.program import main
@@ -25,6 +25,9 @@ class Correction(InvoicesTest, MachinesTest):
 
     def put(self, person: Person, email: str, status: int = 204, **fields: object) -> None:
         self.ask("PUT", f"/accounts/{person.number}/email", {"email": email, **fields}, status)
+
+    def correct_to(self, person: Person, email: str, status: int = 204) -> None:
+        self.put(person, email, status, replaces=self.account(person)["email"])
 
     def entered(self, email: str) -> Person:
         [guest] = people(self.gavel, 1)
@@ -43,6 +46,81 @@ class Correction(InvoicesTest, MachinesTest):
 
     def merge(self, merged: Person, into: Person) -> None:
         self.ask("POST", f"/accounts/{merged.number}/merge", {"into": into.number})
+
+    def postal_addresses(self, bill: str, reader: Person) -> set[str]:
+        """The streets that she reads anywhere on her bills."""
+        answers = [self.ask("GET", path, None, 200, reader.headers)
+                   for path in (bill, "/me/invoices")]
+        answers.append(self.ask("PUT", bill + "/delivery", {"method": "deliver"}, 200,
+                                reader.headers))
+        return set(re.findall(r"\w+ Street", str(answers)))
+
+    def move(self, person: Person, address: str) -> None:
+        self.ask("PUT", f"/accounts/{person.number}/address", {"address": address}, 204,
+                 person.headers)
+
+    def test_an_entered_address_leads_only_to_the_postal_address_that_its_reader_gave(self) -> None:
+        sale, ann = self.sale(delivery=True), self.entered(WRONG)
+        bill, own, key = invoice_path(sale, ann), f"/accounts/{ann.number}", passkey.new_key()
+        self.ask("PATCH", f"/sales/{sale}/guests",
+                 {"guests": [{"account": ann.number, "invite": True}]})
+        invited = sign_in(self.gavel, link_in(self.server.mail_to(WRONG)))
+        self.move(ann, "Quarry Street")
+        self.sold(sale, ann, 10)
+        self.issue(bill)
+        wait_for(lambda: any("Invoice" in mail["Subject"] for mail in self.server.mails_to(WRONG)),
+                 30, "the invoice is mailed")
+        self.assertNotIn("Quarry", "".join(map(text_of, self.server.mails_to(WRONG))))
+
+        stranger = self.by_mail(WRONG)
+        self.ask("PATCH", own, passkey.registration(self.gavel, key), 204, stranger.headers)
+        cookie = self.gavel.call("POST", "/api/sign_in", passkey.assertion(self.gavel, key))
+        self.ask("PATCH", own, {"email": "second@example.org"}, 202, stranger.headers)
+        readers = [
+            invited, stranger, with_token(self.gavel, stranger),
+            Person(ann.number, {"Cookie": cookie.headers["set-cookie"].split(";")[0]}),
+            sign_in(self.gavel, self.ask("POST", "/me/device_link", {}, 201,
+                                         stranger.headers)["link"]),
+            sign_in(self.gavel, link_in(self.server.mail_to("second@example.org")))]
+        self.gavel.restart()
+        for reader in readers:
+            self.assertEqual(self.postal_addresses(bill, reader), set())
+        self.assertEqual(self.postal_addresses(bill, ann), {"Quarry Street"})
+        self.move(stranger, "Mill Street")
+        self.assertEqual(self.postal_addresses(bill, invited), {"Mill Street"})
+        change(self.gavel, ann, role="clerk")
+        self.ask("GET", f"/sales/{sale}/invoices", None, 403, stranger.headers)
+
+    def test_no_import_correction_or_merge_passes_a_postal_address_on(self) -> None:
+        sale, [ann] = self.sale(delivery=True), people(self.gavel, 1)
+        bill = invoice_path(sale, ann)
+        self.sold(sale, ann, 10)
+        self.ask("PATCH", "/accounts", {"accounts": [
+            {"account": ann.number, "email": RIGHT, "address": "Quarry Street"}]})
+        first = self.by_mail(RIGHT)
+        self.assertEqual(self.postal_addresses(bill, first), set())
+        self.move(first, "Mill Street")
+        self.merge(self.entered("twin@example.org"), ann)
+        self.assertEqual(self.postal_addresses(bill, self.by_mail("twin@example.org")), set())
+        self.assertEqual(self.postal_addresses(bill, self.by_mail(RIGHT)), {"Mill Street"})
+        self.correct_to(ann, WRONG)
+        self.assertEqual(self.postal_addresses(bill, self.by_mail(WRONG)), set())
+
+    def test_an_address_is_the_guests_own_once_she_has_typed_it_and_opened_its_link(self) -> None:
+        sale, ann = self.sale(delivery=True), self.entered(RIGHT)
+        self.move(ann, "Quarry Street")
+        self.ask("POST", invoice_path(sale, ann) + "/lines", {"kind": "charge", "amount": 5})
+        for typist, address in (self.by_mail(RIGHT), None), (ann, "Quarry Street"):
+            count = len(self.server.mails_to(RIGHT))
+            self.ask("PATCH", f"/accounts/{ann.number}", {"email": RIGHT}, 202, typist.headers)
+            reader = sign_in(self.gavel, link_in(self.server.mail_to(RIGHT, count + 1)))
+            self.assert_has(self.ask("GET", invoice_path(sale, ann), None, 200,
+                                     reader.headers)["invoice"], address=address)
+
+    def test_a_correction_must_name_the_address_that_it_replaces(self) -> None:
+        ann = self.entered(RIGHT)
+        self.put(ann, WRONG, 409)
+        self.assert_has(self.me(self.gavel, ann), email=RIGHT)
 
     def test_every_way_in_of_the_wrong_address_ends_and_a_repetition_ends_nothing(self) -> None:
         receiver = Receiver()
@@ -67,7 +145,7 @@ class Correction(InvoicesTest, MachinesTest):
                  link_in(self.server.mail_to("second@example.org")),
                  self.ask("POST", "/me/device_link", {}, 201, stranger.headers)["link"]]
 
-        self.put(ann, RIGHT)
+        self.correct_to(ann, RIGHT)
         [entry] = self.ask("GET", f"/sales/{sale}/guests")["guests"]
         self.assertFalse(entry.get("invited"))
         for person in (ann, stranger, token):
@@ -92,13 +170,13 @@ class Correction(InvoicesTest, MachinesTest):
         self.ask("PUT", path + "?by_operator=1", {"email": RIGHT}, 409, clerk.headers)
         for replaces, status in ((None, 409), ("other@example.org", 409), (7, 400)):
             self.put(ann, RIGHT, status, replaces=replaces)
-        self.put(ann, OWN, 409)
-        self.put(bob, RIGHT, 409)
+        self.correct_to(ann, OWN, 409)
+        self.correct_to(bob, RIGHT, 409)
         twin = self.entered("twin@example.org")
         self.merge(twin, helper)
         change(self.gavel, helper, role="clerk")
         for number in (helper, twin):
-            self.put(number, RIGHT, 403)
+            self.correct_to(number, RIGHT, 403)
         self.assert_has(self.me(self.gavel, ann), email=WRONG)
         self.assertEqual([self.account(one).get("email_from_desk") for one in (ann, bob)],
                          [True, None])
@@ -114,15 +192,15 @@ class Correction(InvoicesTest, MachinesTest):
         for email in ("mine@example.org", WRONG):
             self.ask("PATCH", f"/accounts/{ann.number}", {"email": email}, 202, ann.headers)
             ann = sign_in(self.gavel, link_in(self.server.mail_to(email)))
-            self.put(ann, "third@example.org", 409)
+            self.correct_to(ann, "third@example.org", 409)
 
     def test_each_address_of_merged_accounts_keeps_its_origin(self) -> None:
         twin, ann = self.entered(WRONG), self.by_mail(OWN)
         self.merge(twin, ann)
         stranger, link = self.by_mail(WRONG), self.mailed_link(self.gavel, WRONG)
-        self.put(ann, RIGHT, 409)
+        self.correct_to(ann, RIGHT, 409)
         for _ in range(2):
-            self.put(twin, OWN)
+            self.correct_to(twin, OWN)
         for person in (twin, ann, stranger):
             self.assertIsNone(self.me(self.gavel, person))
         self.ask("POST", "/sign_in", {"link": link}, 410, {})
@@ -132,8 +210,8 @@ class Correction(InvoicesTest, MachinesTest):
         kept, other = self.entered(WRONG), self.entered("other@example.org")
         self.merge(ann, kept)
         self.merge(other, kept)
-        self.put(ann, RIGHT, 409)
-        self.put(kept, RIGHT)
+        self.correct_to(ann, RIGHT, 409)
+        self.correct_to(kept, RIGHT)
         self.assertEqual(self.by_mail(OWN).number, kept.number)
         self.assertNotEqual(self.by_mail("other@example.org").number, kept.number)
 
@@ -142,7 +220,7 @@ class Correction(InvoicesTest, MachinesTest):
         ann = Person(card["number"], {})
         self.merge(twin, ann)
         self.gavel.restart()
-        self.put(twin, RIGHT)
+        self.correct_to(twin, RIGHT)
         self.gavel.restart()
         self.assert_has(self.account(ann), email=RIGHT, email_from_desk=True)
         self.assertIsNone(self.me(self.gavel, twin))
@@ -156,7 +234,7 @@ class Correction(InvoicesTest, MachinesTest):
         self.server.set_rules(quota=0)
         self.act(self.gavel, self.lot(self.gavel, "Vase", ann), "close")
         wait_for(lambda: self.ask("GET", "/outbox")["trouble"], 40, "the mail waits")
-        self.put(ann, RIGHT)
+        self.correct_to(ann, RIGHT)
         self.server.set_rules()
         self.ask("POST", "/outbox/retry", {})
         mail = self.server.mail_to(RIGHT)

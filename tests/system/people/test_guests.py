@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from urllib.parse import quote
 
-from harness.accounts import cards, people
+from harness.accounts import Person, cards, change, people, sign_in
 from harness.gala import GalaTest
 from harness.gavel_process import OPERATOR
 from harness.invoices import invoice_path
@@ -183,6 +183,68 @@ class Guests(GalaTest):
         self.ask("DELETE", f"{path}/{self.clerk.number}", None, 403, self.clerk.headers)
         self.ask("GET", "/sales/1/guests", status=404)
 
+    def joined(self, path: str, **fields: object) -> Person:
+        made = self.ask("POST", path, fields, 201)
+        return sign_in(self.gavel, made.get("link") or made["accounts"][0]["link"], "Dee")
+
+    def test_the_sales_limit_caps_everybody_who_was_given_no_other(self) -> None:
+        capped = [self.joined("/accounts"), self.joined("/links"), self.joined("/links", uses=200)]
+        self.ask("PATCH", f"/sales/{self.gala}", {"guest_limit": 500})
+        self.ask("POST", f"/accounts/{self.joined('/accounts').number}/merge",
+                 {"into": capped[1].number})
+        self.gavel.restart()
+        for guest in capped:
+            lot = self.open_lot(self.gala)
+            self.bid(lot, guest, 501, 409)
+            self.bid(lot, guest, 500)
+        self.assert_has(self.ask("GET", "/me", None, 200, capped[0].headers)["account"],
+                        limit=None, sale_limits=[{"sale_id": self.gala, "limit": 500}])
+        change(self.gavel, capped[0], limit=None)
+        for guest in capped[0], self.joined("/accounts", limit=None):
+            self.bid(self.open_lot(self.gala), guest, 1_000_000)
+
+    def test_a_posters_limit_counts_only_in_its_sale(self) -> None:
+        dee, twin = (self.joined("/links", uses=9, limit=4000) for _ in range(2))
+        later = self.sale(guest_limit=200, tickets_approve=True)
+        self.ask("POST", "/links", {"uses": 9, "limit": 4000}, 400)
+        self.ask("POST", "/links", {"uses": 9, "sale_id": "99"}, 400)
+        self.ask("POST", f"/accounts/{twin.number}/merge", {"into": self.ann.number})
+        slip = self.joined("/accounts", limit=4000, sale_id=self.gala)
+        self.gavel.restart()
+        for guest in dee, slip, twin:
+            self.bid(self.open_lot(self.gala), guest, 4000)
+            self.bid(self.open_lot(later), guest, 4000, 409)
+        self.bid(self.open_lot(later), dee, 1, 409)
+        self.ask("POST", "/sign_out", {}, 204, slip.headers)
+        self.assertEqual(self.found("waiting=1", later), [dee.number])
+        self.bid(self.open_lot(later), self.joined("/links", uses=9, limit=900, sale_id=None), 900)
+
+    def test_a_paid_lot_outside_sales_frees_the_limit_in_its_currency(self) -> None:
+        def lot(currency: str = "EUR") -> str:
+            body = {"name": "Lamp", "starting_bid": 1, "currency": currency}
+            return self.ask("POST", "/auctions", body, 201)["auction"]["id"]
+
+        won, wanted = lot(), lot()
+        self.bid(won, self.ann, 600)
+        self.ask("POST", f"/auctions/{won}/close")
+        self.bid(lot("USD"), self.ann, 1000)
+        self.bid(wanted, self.ann, 401, 409)
+        self.ask("POST", "/settlement", {"auctions": [won], "paid": True})
+        self.gavel.restart()
+        self.assertEqual(self.ask("GET", "/accounts/1")["account"]["commitments"],
+                         [{"currency": "USD", "committed": 1000}])
+        self.bid(wanted, self.ann, 1001, 409)
+        self.bid(wanted, self.ann, 900)
+        self.ask("POST", "/settlement", {"auctions": [won], "paid": False})
+        self.bid(lot(), self.ann, 1, 409)
+
+    def test_a_helper_whose_role_is_taken_does_not_wait_for_approval(self) -> None:
+        helper = self.joined("/accounts", role="clerk", limit=0)
+        change(self.gavel, helper, role="bidder")
+        self.gavel.restart()
+        self.assertEqual(self.found("waiting=1"), [])
+        self.assertEqual(self.ask("GET", f"/sales/{self.gala}/open_work")["open_work"], [])
+
     def test_the_audit_log_has_long_lists_whole(self) -> None:
         made = {"count": 200, "paddles": [f"P{number}" for number in range(200)]}
         guests = [{"account": account["number"], "limit": 5000}
@@ -196,7 +258,7 @@ class Guests(GalaTest):
         self.assertIn({"guests": guests}, changes())
         self.assertIn(made, changes())
 
-    def test_deleting_an_account_warns_of_its_balances_and_tickets(self) -> None:
+    def test_deleting_an_account_with_balances_or_tickets_needs_force(self) -> None:
         self.sold(self.gala, self.ann, 80, seller=self.cy.name)
         self.sold(self.sale(rehearsal=True), self.ann, 5)
         lamp = self.ask("POST", "/auctions", {"name": "Lamp", "starting_bid": 1}, 201)["auction"]
@@ -205,13 +267,18 @@ class Guests(GalaTest):
         self.order(self.item(price=25, admits=True), self.bob, quantity=2)
         self.pay(invoice_path(self.gala, self.bob), 50)
         self.ask("DELETE", "/accounts/1", None, 409, self.ann.headers)
-        for account, headers, expected in (
-                (1, OPERATOR, "has 1 unpaid lot, owes 80.00 GBP"),
-                (1, OPERATOR, "has 1 unpaid lot, owes 80.00 GBP"),  # a repeated request
-                (2, self.bob.headers, "holds 2 tickets"), (3, OPERATOR, "is owed 80.00 GBP")):
-            self.assertEqual(self.warning("DELETE", f"/accounts/{account}", None, headers),
-                             f"the account {expected} in sale {self.gala}")
-        self.assertIsNone(self.warning("DELETE", f"/accounts/{self.clerk.number}"))
+        self.ask("DELETE", "/accounts/3", None, 403, self.clerk.headers)
+        for person, headers, expected in (
+                (self.ann, OPERATOR, "has 1 unpaid lot, owes 80.00 GBP"),
+                (self.bob, self.bob.headers, "holds 2 tickets"),
+                (self.cy, OPERATOR, "is owed 80.00 GBP")):
+            path = f"/accounts/{person.number}"
+            refusal = self.ask("DELETE", path, None, 409, headers)
+            self.assertIn(f"the account {expected} in sale {self.gala}", refusal["error"])
+            self.assert_has(self.ask("GET", path)["account"], state="active")
+            self.ask("DELETE", path, {"force": True}, 204, headers)
+            self.ask("DELETE", path, None, 204)
+        self.ask("DELETE", f"/accounts/{self.clerk.number}", None, 204)
 
     def test_only_its_owner_and_operators_read_what_an_account_has_not_settled(self) -> None:
         self.order(self.item(price=25, admits=True), self.bob, quantity=2)

@@ -133,7 +133,7 @@ class Copies(GalaTest):
         statement = self.ask("POST", path + "/issue", {})["statement"]
         self.assertEqual([one["lot_number"] for one in statement["lots"]], ["12"])
         self.assertEqual((statement["balance"], len(statement["documents"])), (80, 2))
-        self.ask("DELETE", f"/accounts/{self.cy.number}", status=204)
+        self.ask("DELETE", f"/accounts/{self.cy.number}", {"force": True}, 204)
         self.assertIn("consignor's account is deleted", self.copy(lot, self.bob, 409)["error"])
 
 

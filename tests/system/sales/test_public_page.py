@@ -237,7 +237,7 @@ class Tickets(PublicTest):
         self.ask("POST", f"/accounts/{self.bob.number}/merge", {"into": self.ann.number})
         self.assertEqual(self.tickets(), {self.ann.number: 2})
         self.pay(invoice_path(self.gala, self.ann), 150)
-        self.ask("DELETE", f"/accounts/{self.ann.number}", None, 204)
+        self.ask("DELETE", f"/accounts/{self.ann.number}", {"force": True}, 204)
         self.assert_has(self.ask("GET", seat)["item"], count=2, total=150)
 
 

@@ -127,7 +127,7 @@ class EventMails(ItemsTest, MachinesTest):
         ann, orders = self.entered(ANN), self.path + "/items/1/orders"
         for _ in range(3):
             self.ask("POST", orders, {"bidder": ann.name, "notify": False}, 201)
-        self.ask("DELETE", orders + "/3", "[" * 100 + "]" * 100)  # any body, as in earlier releases
+        self.ask("DELETE", orders + "/3", {"notify": False})
         self.pay(invoice_path(self.gala, ann), 110)
         self.assertEqual(self.subjects(ANN), [])
 
@@ -137,15 +137,29 @@ class EventMails(ItemsTest, MachinesTest):
         [attached] = self.server.mail_to(ANN, 1).iter_attachments()
         self.assertEqual(event_in(attached.get_content())["DTEND"].dt.timestamp(), START + 3600)
         for _ in range(2):
-            self.ask("DELETE", orders + "/2", {"notify": True}, 200,
+            self.ask("DELETE", orders + "/2", {}, 200,
                      {**OPERATOR, "Idempotency-Key": "void"})
         self.assertIn("Seats: 2", last_text())
-        self.ask("DELETE", orders + "/1", {"notify": True})
+        self.ask("DELETE", orders + "/1")
         self.assertIn("You no longer have a seat.", last_text())
         self.gavel.restart()
         self.assertEqual(self.subjects(ANN),
                          ["Your ticket for Gala"] * 2 + ["Your ticket for Gala is cancelled"])
         self.ask("PATCH", self.path + "/guests", send, 409)
+
+    def test_an_invitation_brings_the_ticket_and_a_release_is_mailed(self) -> None:
+        self.gavel = self.machine()
+        self.begin(name="Gala", pay_at_door=True)
+        ann, bob, cy = (self.entered(address) for address in (ANN, BOB, CY))
+        for buyer in ann, bob:
+            self.ask("POST", self.ticket + "/orders", {"bidder": buyer.name, "notify": False}, 201)
+        self.ask("PATCH", self.path + "/guests", {"guests": [
+            {"account": ann.number, "invite": True}, {"account": cy.number, "invite": True},
+            {"account": bob.number, "invite": True, "send_ticket": False}]})
+        self.assertEqual([self.subjects(address).count("Your ticket for Gala")
+                          for address in (ANN, BOB, CY)], [1, 0, 0])
+        self.ask("POST", self.path + "/tickets/release", {"kinds": ["unpaid"]})
+        self.assertEqual(self.subjects(BOB)[1:], ["Your ticket for Gala is cancelled"])
 
     def test_a_changed_time_replaces_the_calendar_entry_and_needs_no_mail_server(self) -> None:
         self.gavel = self.unstarted_platform().start()

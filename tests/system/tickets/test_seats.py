@@ -82,7 +82,7 @@ class Seats(GalaTest):
                           if not file.match("scheduled-backup/people-*")}, {"people.db"})
         self.issue(invoice_path(self.gala, self.bob))
         self.pay(invoice_path(self.gala, self.bob), 40)
-        self.ask("DELETE", "/accounts/2", status=204)
+        self.ask("DELETE", "/accounts/2", {"force": True}, 204)
         self.assertEqual((self.column("name"), self.found("quill")), ([None] * 4, []))
         wait_for(lambda: not files_with("Quillfeather", self.gavel.folder), 30, "it is erased")
 

@@ -174,8 +174,7 @@ export class CardPage {
   #send(amount) {
     const { identity } = this.#model;
     const needsCard = amount > 0 && this.#needsNewCard(amount);
-    const isPostponed = needsCard && Boolean(identity.account?.card)
-      && !identity.account?.may_consent;
+    const isPostponed = needsCard && !identity.account?.may_consent;
     this.#status.follow(async (/** @type {OnRetry} */ onRetry) => {
       if (!isPostponed) await consentTo(identity, this.#saleId, amount, onRetry);
       if (needsCard) await goToSaveCard(this.#returnHash(isPostponed ? amount : 0), onRetry);

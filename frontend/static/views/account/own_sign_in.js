@@ -42,7 +42,9 @@ export class OwnSignIn {
       this.#passkeyForm.root.hidden = !hasPasskeys || !ways.includes('passkey');
       this.root.hidden = account?.for_bidding === true
         || (this.#emailForm.root.hidden && this.#passkeyForm.root.hidden);
-      this.#email.control.value = account?.email ?? '';
+      // Sending an address confirms it, so the guest must type one that the desk has entered.
+      this.#email.control.value = account?.email_from_desk ? '' : account?.email ?? '';
+      this.#email.control.placeholder = account?.email ?? '';
       this.#messages.checked = account?.messages ?? false;
       this.#messages.parentElement.hidden = !account?.email;
       const rows = Object.entries(account?.passkeys ?? {}).map((entry) => this.#row(...entry));

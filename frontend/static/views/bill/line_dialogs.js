@@ -1,7 +1,6 @@
 // Changes the lines of an invoice or a statement: free lines, charges, and the exemption from tax.
 
 import { changePaper } from '../../connection/staff_requests.js';
-import { notifyField } from '../../connection/ticket_mails.js';
 import { bytesOf } from '../../format/text.js';
 import { INVOICE_TEXT_BYTES } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
@@ -59,8 +58,7 @@ export function askForLine(paper, path, hasTax, discounted) {
           tax_percent: percent ?? undefined, text: text || undefined, ...line,
         };
     },
-    send: async (line, onRetry) => changePaper('POST', `${path}/lines`,
-      { ...line, ...'quantity' in line && await notifyField(paper.sale_id) }, onRetry),
+    send: (line, onRetry) => changePaper('POST', `${path}/lines`, line, onRetry),
   });
 }
 
@@ -73,8 +71,7 @@ export function askForLine(paper, path, hasTax, discounted) {
 export function removeButton(panel, paper, line, path, className = 'button') {
   const remove = button(texts.checkout.removeLine, () => panel.change(async (onRetry) => (
     await mayRemoveLine(paper, line)
-      && changePaper('DELETE', `${path}/lines/${line.id}`,
-        line.kind === 'item' || line.reduces ? await notifyField(paper.sale_id) : null, onRetry)
+      && changePaper('DELETE', `${path}/lines/${line.id}`, null, onRetry)
   )), className);
   remove.setAttribute('aria-label', `${texts.checkout.removeLine}: ${lineWords(line)}`);
   return remove;

@@ -25,7 +25,8 @@ import { SaleLimitField } from './sale_limit_field.js';
  * @param {Guest} guest
  */
 function isWaiting(guest) {
-  return lacksLimit(guest) && !guest.merged_into && Boolean(guest.name || guest.email);
+  return lacksLimit(guest) && Boolean(guest.name || guest.email)
+    && !guest.merged_into && !guest.former_staff && !guest.limit_sale_id;
 }
 
 export class WaitingGuests {

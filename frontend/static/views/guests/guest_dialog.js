@@ -3,7 +3,7 @@
 // while the dialog is open.
 
 import {
-  changeGuests, createAccount, lacksLimit, nameAccount, readGuestPage,
+  changeGuests, createAccount, lacksLimit, nameAccount, readGuestPage, saleOfLimit,
 } from '../../connection/guests.js';
 import { BIDDER_BYTES, TABLE_BYTES, USUAL_EVENT_SECONDS } from '../../limits.js';
 import { check, checkLength, textInput } from '../../parts/controls.js';
@@ -198,7 +198,8 @@ class Saver {
     this.#owesInvitation ||= this.renewsInvitation && this.#email.isCorrected;
     await this.#email.save(guest.number, onRetry);
     if (this.#owesInvitation) {
-      await changeGuests(this.#sale.id, [{ account: guest.number, invite: true }], onRetry);
+      await changeGuests(this.#sale.id, // saving the address has sent her ticket
+        [{ account: guest.number, invite: true, send_ticket: false }], onRetry);
       this.#owesInvitation = false;
     }
     const shown = paddle || (this.#sale.has_paddles ? null : this.#card?.paddle ?? null);
@@ -218,7 +219,7 @@ class Saver {
    * @param {OnRetry} onRetry
    */
   async #create(limit, onRetry) {
-    this.#card = await createAccount({ limit }, onRetry);
+    this.#card = await createAccount({ limit, sale_id: saleOfLimit(this.#sale) }, onRetry);
     this.#guest = { number: this.#card.number, name: null, email: null };
     return this.#guest;
   }

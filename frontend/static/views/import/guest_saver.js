@@ -2,7 +2,7 @@
 // many rows together. If the server refuses them, it sends each by itself, to find out which is
 // wrong. An interruption between creating accounts and naming them leaves unused sign-in slips.
 
-import { changeGuests } from '../../connection/guests.js';
+import { changeGuests, saleOfLimit } from '../../connection/guests.js';
 import { write } from '../../connection/writes.js';
 import { CONTACTS_A_REQUEST } from '../../limits.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -72,7 +72,7 @@ export class GuestSaver {
    */
   async #create(fields) {
     /** @type {{answer: Api.Cards}} */
-    const { answer } = await this.#send('POST', '', fields);
+    const { answer } = await this.#send('POST', '', { ...fields, sale_id: saleOfLimit(this.#sale) });
     return answer.accounts;
   }
 
@@ -137,7 +137,8 @@ export class GuestSaver {
     const releases = this.#waiting.has(row.releases) ? row.releases : undefined;
     if (releases && !this.#sale) await this.#send('PATCH', `/${releases.number}`, { paddle: null });
     const { number } = row.account ?? await this.#cardFor(row);
-    const own = this.#sale ? { name, limit: row.account ? undefined : limit }
+    const isOwnLimit = !row.account && saleOfLimit(this.#sale) === null;
+    const own = this.#sale ? { name, limit: isOwnLimit ? limit : undefined }
       : { name, paddle, limit };
     try {
       await this.#list(

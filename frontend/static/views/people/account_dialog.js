@@ -179,8 +179,9 @@ class AccountDialog {
 
   #remove(name) {
     this.#status.follow(async (onRetry) => {
-      if (!await confirmDeletion(this.#path, name)) return;
-      await write('DELETE', this.#path, null, onRetry);
+      const fields = await confirmDeletion(this.#path, name);
+      if (fields === null) return;
+      await write('DELETE', this.#path, fields, onRetry);
       this.root.close();
     }, () => '');
   }

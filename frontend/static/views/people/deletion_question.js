@@ -7,7 +7,8 @@ import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
 
 /**
- * Resolves with true if the user confirms. Throws a RequestError.
+ * Resolves with the fields of the deletion, or with null if the user declines. Throws a
+ * RequestError.
  * @param {string} path of the account
  * @param {string} name
  */
@@ -21,10 +22,11 @@ export async function confirmDeletion(path, name) {
   body.append(...facts.map((textContent) => (
     element('p', { className: 'data' }, element('strong', { textContent })))),
   element('p', { textContent: texts.operators.removeWarning }));
-  return confirm({
+  const isConfirmed = await confirm({
     title: texts.operators.removeQuestion({ name }), body, danger: true,
     action: facts.length === 0 ? texts.operators.remove : texts.operators.removeAnyway,
   });
+  return isConfirmed ? { force: facts.length > 0 } : null;
 }
 
 /** @param {Api.Unsettled['sales'][number]} row */

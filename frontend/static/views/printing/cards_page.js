@@ -1,6 +1,6 @@
 // Prints a card with a sign-in code for each listed guest, or for new accounts.
 
-import { changeGuests, readGuests } from '../../connection/guests.js';
+import { changeGuests, readGuests, saleOfLimit } from '../../connection/guests.js';
 import { RequestError } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
 import { daysAfter } from '../../format/dates.js';
@@ -100,7 +100,7 @@ export class CardsPage {
     const clash = paddles?.find((one) => taken.includes(Number(one)));
     if (clash) throw new RequestError(texts.guests.paddlesTaken({ paddle: clash, free }));
     const { answer: { accounts } } = await write('POST', 'api/accounts',
-      sale === null ? { ...fields, paddles } : fields, onRetry);
+      sale === null ? { ...fields, paddles } : { ...fields, sale_id: saleOfLimit(sale) }, onRetry);
     if (sale === null) return accounts;
     if (paddles !== undefined) {
       for (const [i, account] of accounts.entries()) account.paddle = paddles[i];

@@ -1,5 +1,6 @@
 // Makes a poster with one sign-in code for many guests, and lists the codes that still work.
 
+import { saleOfLimit } from '../../connection/guests.js';
 import { write } from '../../connection/writes.js';
 import { formatSpan, formatTime, formatWhole } from '../../format/locale.js';
 import { GUESTS_OF_POSTER, POSTER_SECONDS } from '../../limits.js';
@@ -62,7 +63,7 @@ export class PosterPage {
       : texts.operators.countWanted({ most: formatWhole(GUESTS_OF_POSTER) }));
     if (!right || limit === undefined) return;
     const end = Math.floor(this.#model.clock.now()) + Number(this.#time.value);
-    const fields = { uses, limit, expires_at: end };
+    const fields = { uses, limit, sale_id: saleOfLimit(this.#sale.sale), expires_at: end };
     const request = async (onRetry) => {
       await this.#limit.keep(limit, onRetry);
       return write('POST', 'api/links', fields, onRetry);
@@ -92,9 +93,10 @@ function wordsOf(link, model) {
 }
 
 // A link leads to an account that exists, or it makes accounts.
-function holderOf({ account, role, limit = null }, model) {
+function holderOf({ account, role, limit = null, limit_by_sale: isBySale }, model) {
   if (account) return texts.operators.linkTo({ name: displayName(`#${account}`) });
   const name = ROLE_WORDS[role] ?? role;
+  if (isBySale) return name;
   return limit === null ? texts.operators.withoutLimit({ role: name })
     : texts.operators.withLimit({ role: name, amount: limitWords(model, limit) });
 }

@@ -1,6 +1,5 @@
 // Releases the seats that guests who are not approved have taken without paying.
 
-import { notifyField } from '../../connection/ticket_mails.js';
 import { salePath, write } from '../../connection/writes.js';
 import { check } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
@@ -42,14 +41,14 @@ function confirmRelease(saleId, kinds, count) {
   return askAndSend({
     title: `${action}?`, action, danger: true, content: [texts.ticketing.releaseWarning],
     send: async (_, onRetry) => texts.ticketing.released(
-      { count: await release(saleId, { kinds, ...await notifyField(saleId) }, onRetry) }),
+      { count: await release(saleId, { kinds }, onRetry) }),
   });
 }
 
 /**
  * Resolves with the number of seats.
  * @param {string} saleId
- * @param {{kinds: string[], preview?: true, notify?: true}} fields
+ * @param {{kinds: string[], preview?: true}} fields
  * @param {OnRetry} onRetry
  */
 async function release(saleId, fields, onRetry) {

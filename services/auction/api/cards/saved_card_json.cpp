@@ -117,7 +117,7 @@ std::optional<KeepCard> read_keep_card(const Fields& purchase, const CallingAcco
     if (!keep) return std::nullopt;
     const Money up_to = Fields(*keep).at("up_to").money();
     if (!pays_now) throw keep->refusal("keep_card is allowed only with pay_now: true");
-    return KeepCard{up_to.units, caller.credential, caller.is_proved};
+    return KeepCard{up_to.units, caller.credential, caller.is_proved && caller.origin == 0};
 }
 
 void add_saved_card(JSONMembers& members, const char* name, const AccountTable& accounts,
@@ -138,11 +138,13 @@ void add_saved_card(JSONMembers& members, const char* name, const AccountTable& 
 
 void add_own_card(JSONMembers& members, const AuctionBook& book, const CallingAccount& caller,
                   const People& people) {
-    if (const SavedCard* const card = book.accounts().cards().find(caller.number)) {
+    if (const SavedCard* const card = card_of(caller, book.accounts())) {
         add_saved_card(members, "card", book.accounts(), caller.number,
                        people.joined(caller.number));
         members.flag("may_consent", card->trusts(caller.credential, caller.is_proved));
         add_own_consents(members, book, caller.number);
+    } else if (book.accounts().cards().find(caller.number) != nullptr) {
+        members.flag("may_consent", false);
     }
     add_held_order(members, book, caller);
 }

@@ -45,7 +45,10 @@ GuestChange read_guest_change(const json& entry) {
     if (const auto checked_in = fields.find("checked_in"))
         change.is_checked_in = checked_in->flag();
     if (const auto invite = fields.find("invite")) change.invites = invite->flag();
-    if (const auto ticket = fields.find("send_ticket")) change.sends_ticket = ticket->flag();
+    if (const auto ticket = fields.find("send_ticket")) {
+        change.sends_ticket = ticket->flag();
+        change.omits_ticket = change.invites && !change.sends_ticket;
+    }
     if (const auto coming = fields.find("coming")) change.is_coming = coming->flag();
     fields.take("party_size", change.companions, read_companions);
     return change;
@@ -60,6 +63,18 @@ void add_entry(SaleObject& out, const Sale& sale, const AccountTable& accounts,
     if (limit.source == SaleLimit::Source::card) out.flag("limit_by_card", true);
     if (limit.source == SaleLimit::Source::ticket) out.flag("limit_by_ticket", true);
     out.text_or_null("table", guest == nullptr ? "" : guest->table);
+}
+
+// Adds an entry if the account's own limit is another in this sale than outside sales. An unlisted
+// sale is named only to those who bid in it.
+void add_other_limit(std::string& entries, const Sale& sale, const AccountTable& accounts,
+                     AccountNumber number) {
+    const std::int64_t units = assigned_limit(sale, accounts, number);
+    if (sale.state == SaleState::closed || units == limit_in(nullptr, accounts, number)) return;
+    if (!sale.details.is_listed && accounts.commitments(number).in(sale.id) == 0) return;
+    SaleObject entry(entries, sale);
+    entry.text("sale_id", std::to_string(sale.id));
+    append_limit(entry, units);
 }
 
 }  // namespace
@@ -123,14 +138,21 @@ void append_guest(std::string& out, const Sale& sale, const AccountTable& accoun
 }
 
 void append_own_entries(std::string& out, const AuctionBook& book, AccountNumber number) {
+    const AccountRights& rights = book.accounts().find(number)->rights;
     std::string entries;
+    std::string other_limits;
     for (const auto& [id, sale] : book.sales().all()) {
-        if (sale.guests.find(number) == nullptr && !sale.ticket_holders.contains(number)) continue;
+        if (sale.guests.find(number) == nullptr && !sale.ticket_holders.contains(number) &&
+            rights.sale_id != id) {
+            add_other_limit(other_limits, sale, book.accounts(), number);
+            continue;
+        }
         SaleObject entry(entries, sale);
         entry.text("sale_id", std::to_string(id));
         add_entry(entry, sale, book.accounts(), number);
     }
     if (!entries.empty()) JSONMembers(out, false).list("guest_of").next() += entries;
+    if (!other_limits.empty()) JSONMembers(out, false).list("sale_limits").next() += other_limits;
 }
 
 }  // namespace gavel::auction

@@ -163,7 +163,7 @@ class GuestsHandler : public JSONRequestHandler {
         const bool is_gone =
             account.state == AccountState::deleted && !page.bidders.contains(number);
         if (is_gone || accounts().is_merged(number)) return false;
-        if (page.has_only_waiting && !awaits_approval(sale, accounts(), number)) return false;
+        if (page.has_only_waiting && !asks_for_approval(sale, accounts(), number)) return false;
         return !page.query || texts_.matches(*page.query, sale, accounts(), number, reads);
     }
 

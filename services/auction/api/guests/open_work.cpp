@@ -175,7 +175,7 @@ void OpenWork::add_waiting_guests(std::string& out, const AuctionBook& book,
     const AccountNumber last = only_ == 0 ? book.accounts().last() : only_;
     std::int64_t count = 0;
     for (AccountNumber number = std::max<AccountNumber>(only_, 1); number <= last; ++number) {
-        count += awaits_approval(sale, book.accounts(), number) ? 1 : 0;
+        count += asks_for_approval(sale, book.accounts(), number) ? 1 : 0;
     }
     if (count == 0) return;
     SaleObject entry(out, sale);

@@ -221,7 +221,7 @@ bool may_name_giver(const Sale& sale, OrderId id, const std::string& giver,
 bool asks_to_notify(const JSONRequest& request) {
     const nlohmann::json body = try_parse_json(request.body());
     const auto field = body.is_object() ? Fields(body).find("notify") : std::nullopt;
-    return field && field->flag();
+    return !field || field->flag();
 }
 
 SetItem read_item_fields(const nlohmann::json& object) {

@@ -12,8 +12,8 @@
 // 400, and leave the sale and the item to the caller.
 namespace gavel::auction {
 
-// `notify` of a request that can change a buyer's seats. Earlier releases have ignored the body of
-// a DELETE, so it need not be JSON. Throws HTTPError 400.
+// `notify` of a request that can change a buyer's seats; true if it is absent, as in a DELETE
+// without a body. Throws HTTPError 400.
 bool asks_to_notify(const JSONRequest& request);
 
 // Null clears a field.

@@ -15,8 +15,8 @@
 #include "services/auction/api/authorization.h"
 #include "services/auction/api/bound_accounts.h"
 #include "services/auction/api/cards/saved_card_json.h"
-#include "services/auction/api/guests/deletion_warning.h"
 #include "services/auction/api/guests/guest_json.h"
+#include "services/auction/api/guests/unsettled.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/object_response.h"
 #include "services/auction/api/resources/handlers.h"
@@ -24,6 +24,7 @@
 #include "services/auction/attachments/people.h"
 #include "services/auction/json/account_fields.h"
 #include "services/auction/json/house_profile.h"
+#include "services/auction/json/sale_input.h"
 #include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
@@ -77,10 +78,38 @@ Role read_role(const Field& field) {
                       "role must be bidder, seller, clerk, auditor or operator");
 }
 
-AccountRights read_rights(const json& object) {
+// The sale for which a poster is made if its request names none; 0 if no sale is ahead, or if
+// several are and each caps the poster's guests anyway.
+SaleId sale_of_poster(const SaleTable& sales, const AccountRights& rights) {
+    std::vector<SaleId> ahead;
+    for (const auto& [id, sale] : sales.all()) {
+        if (sale.state != SaleState::closed && !sale.details.is_rehearsal) ahead.push_back(id);
+    }
+    if (ahead.size() > 1 && !rights.follows_sale) {
+        throw invalid_field("sale_id",
+                            "several sales are not closed: send the sale_id of the one in which "
+                            "the limit counts, or null for all sales");
+    }
+    return ahead.size() == 1 ? ahead.front() : 0;
+}
+
+// Of new accounts. `is_poster`: they are created by a link with several uses.
+AccountRights read_rights(const json& object, const AuctionHouse& house, bool is_poster = false) {
+    const SaleTable& sales = house.live().book().sales();
     const auto role = Fields(object).find("role");
-    return {role ? read_role(*role) : Role::bidder,
-            read_limit_units(object.value("limit", json()))};
+    AccountRights rights{role ? read_role(*role) : Role::bidder,
+                         read_limit_units(object.value("limit", json()))};
+    rights.sale_id = sale_of_create(object);
+    if (rights.sale_id != 0 && sales.find(rights.sale_id) == nullptr) {
+        throw invalid_field("sale_id", no_sale_message);
+    }
+    if (house.rules_version() < Command::rules_of_0_8) return rights;
+    rights.follows_sale = !object.contains("limit");
+    if (is_poster && rights.role == Role::bidder && rights.limit_units != 0 &&
+        !object.contains("sale_id")) {
+        rights.sale_id = sale_of_poster(sales, rights);
+    }
+    return rights;
 }
 
 // `paddle` for one account, or `paddles`.
@@ -210,7 +239,11 @@ class AccountsHandler : public JSONRequestHandler {
         const Account& account = *accounts().find(number);
         members.text("role", to_string(role));
         members.text("state", to_string(account.state));
-        append_limit(members, account.rights.limit_units);
+        append_limit(members, account.rights.units_outside_sales());
+        if (account.rights.sale_id != 0) {
+            members.text("limit_sale_id", std::to_string(account.rights.sale_id));
+        }
+        if (account.was_staff) members.flag("former_staff", true);
         members.money("committed", {sums.without_sales()});
         members.text_or_null("paddle", accounts().paddle_of(number));
         if (accounts().is_merged(number)) {
@@ -224,10 +257,10 @@ class AccountsHandler : public JSONRequestHandler {
         if (std::none_of(sums.sums().begin(), sums.sums().end(), says_more)) return;
         JSONList list = members.list("commitments");
         for (const auto& [scope, units] : sums.sums()) {
+            if (is_released(scope)) continue;
             JSONObject sum = list.object();
             if (is_sale(scope)) sum.text("sale_id", std::to_string(scope));
-            if (!is_sale(scope) && scope != unknown_currency)
-                sum.text("currency", currency_of_scope(scope));
+            if (!is_sale(scope)) sum.text("currency", currency_of_scope(scope));
             sum.money("committed", {units});
         }
     }
@@ -272,6 +305,7 @@ class AccountsHandler : public JSONRequestHandler {
         append_own_entries(body, book(), caller.number);
         add_own_card(out, book(), caller, people_);
         if (caller.is_from_code) out.flag("from_code", true);
+        if (caller.origin != 0) out.begin("origin") += std::to_string(caller.origin);
         if (caller.has_token) out.flag("has_token", true);
         if (account.is_consignor) out.flag("is_consignor", true);
         if (caller.role != account.rights.role) out.flag("for_bidding", true);
@@ -404,6 +438,8 @@ class AccountsHandler : public JSONRequestHandler {
         const AccountRights& rights = creates_accounts ? credential.rights : holder.rights;
         members.text("role", to_string(rights.role));
         append_limit(members, rights.limit_units);
+        if (rights.follows_sale) members.flag("limit_by_sale", true);
+        if (rights.sale_id != 0) members.text("sale_id", std::to_string(rights.sale_id));
         members.begin("maker") +=
             credential.maker == house_account ? "null" : std::to_string(credential.maker);
         if (!creates_accounts) members.begin("account") += std::to_string(credential.account);
@@ -415,7 +451,7 @@ class AccountsHandler : public JSONRequestHandler {
         check(request);
         const json& object = request.object();
         CreateAccounts create;
-        create.rights = read_rights(object);
+        create.rights = read_rights(object, house_);
         if (const auto links = Fields(object).find("links")) {
             if (!links->value.is_array()) throw bad_request("links must be a list");
             for (const auto& link : links->value)
@@ -460,9 +496,7 @@ class AccountsHandler : public JSONRequestHandler {
         if (deletes && accounts().find(change.account)->state == AccountState::deleted) {
             // The caller repeats the deletion because the name was not erased.
             require(submitter_.mode(), Right::credentials, caller, Relation::other);
-            co_return co_await with_deletion_warning(&house_, change.account,
-                                                     waiting_receipts_of(book(), change.account),
-                                                     account_response(change.account));
+            co_return account_response(change.account);
         }
         if (caller.number == change.account) check_own_change(change, caller);
         const Render render = render_account();
@@ -477,12 +511,12 @@ class AccountsHandler : public JSONRequestHandler {
                                 "days after it has won; ask an operator");
             }
         }
-        // The deletion drops the waiting receipts, so they are counted before it.
-        const std::int64_t receipts = waiting_receipts_of(book(), change.account);
-        Response deleted = co_await submitter_.submit(request, change, render);
-        if (deleted.status != 200) co_return deleted;
-        co_return co_await with_deletion_warning(&house_, change.account, receipts,
-                                                 std::move(deleted));
+        if (request.query("force") != "1" && !accounts().is_merged(change.account)) {
+            require(submitter_.mode(), Right::credentials, caller,
+                    caller.number == change.account ? Relation::self : Relation::other);
+            co_await require_settled(&house_, change.account);
+        }
+        co_return co_await submitter_.submit(request, change, render);
     }
 
     Render render_account() const {
@@ -564,6 +598,11 @@ class AccountsHandler : public JSONRequestHandler {
         return accounts().find(accounts().holder_of(number))->revocations;
     }
 
+    // Unlike CallingAccount::is_proved, this does not depend on the account's present card.
+    bool is_proved(const CallingAccount& caller) const {
+        return accounts().find_credential(caller.credential)->is_proved;
+    }
+
     void add_credential(const JSONRequest& request, const Responder& respond) {
         const CallingAccount caller = caller_of(request);
         const json& object = request.object();
@@ -579,9 +618,9 @@ class AccountsHandler : public JSONRequestHandler {
         }
         if (add.account == house_account) {
             if (!is_link) throw bad_request("a token needs an account");
-            add.rights = read_rights(object);
             add.uses =
                 static_cast<std::uint32_t>(read_count(object, "uses", limits::max_link_uses, 1));
+            add.rights = read_rights(object, house_, add.uses > 1);
         }
         const bool is_recovery = caller.role == Role::manager && add.account == caller.number &&
                                  add.account != house_account && object.contains("lifetime_s");
@@ -596,7 +635,11 @@ class AccountsHandler : public JSONRequestHandler {
         add.is_proved =
             !add.is_from_code &&
             (caller.number == house_account ? !text_member(object, "proof").empty()
-                                            : caller.is_proved && add.account == caller.number);
+                                            : is_proved(caller) && add.account == caller.number);
+        if (house_.rules_version() >= Command::rules_of_0_8) {
+            add.origin = caller.number == house_account ? object.value("origin", std::uint64_t{0})
+                                                        : caller.origin;
+        }
         const auto render = [id = id_of(add.sha256)](const Outcome&) {
             return JSONResponse(201, {{"id", text_of(id)}});
         };

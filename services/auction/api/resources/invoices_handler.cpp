@@ -34,6 +34,7 @@
 #include "services/contract/input.h"
 #include "services/contract/list_page.h"
 #include "services/contract/names.h"
+#include "services/contract/person.h"
 
 namespace gavel::auction {
 namespace {
@@ -184,9 +185,23 @@ class InvoicesHandler : public JSONRequestHandler {
     }
 
     const AuctionBook& book() const { return house_.live().book(); }
-    InvoiceContext invoice_context(std::string only = "") const {
-        return {book(), [&people = people_](AccountNumber account) { return people.of(account); },
-                std::move(only), cards_.mode()};
+    // `reader` is the result of origin_of_reader().
+    InvoiceContext invoice_context(std::string only = "", std::uint64_t reader = 0) const {
+        const auto person_of = [this, reader](AccountNumber account) {
+            nlohmann::json person = people_.of(account);
+            if (reader == 0) return person;
+            const AccountNumber holder = book().accounts().holder_of(account);
+            const SavedCard* const card = book().accounts().cards().find(holder);
+            if (card != nullptr && card->is_hidden_from(reader)) person.erase("cards");
+            return with_addresses_of_origin(std::move(person), people_.of(holder), reader);
+        };
+        return {book(), person_of, std::move(only), cards_.mode()};
+    }
+
+    // The origin (contract/person.h) of the caller, or of the address to which the house mails.
+    std::uint64_t origin_of_reader(const JSONRequest& request) const {
+        if (!request.caller().is_house) return caller_of(request).origin;
+        return request.query_number("origin", UINT64_MAX).value_or(0);
     }
 
     const Sale* find_sale(SaleId id) const { return house_.ledgers().in_memory().find(id); }
@@ -286,16 +301,17 @@ class InvoicesHandler : public JSONRequestHandler {
 
     // ---- Reading --------------------------------------------------------------------------------
 
-    Response answer(const Paper& paper, SaleId id, const std::string& bidder, int status) const {
+    Response answer(const Paper& paper, SaleId id, const std::string& bidder,
+                    std::uint64_t reader) const {
         const Sale* const sale = find_sale(id);
         if (sale == nullptr) return JSONResponse::error(404, no_sale_message);
         const PartyId party_id = PartyId::of(bidder);
         const Party blank{bidder};
         const bool is_known = sale->ledger.parties.contains(party_id);
-        return object_response(status, [&](JSONObject& out) {
+        return object_response(200, [&](JSONObject& out) {
             paper.append(out.begin(paper.name), *sale,
-                         is_known ? sale->ledger.party(party_id) : blank, invoice_context(bidder),
-                         Detail::all);
+                         is_known ? sale->ledger.party(party_id) : blank,
+                         invoice_context(bidder, reader), Detail::all);
             if (book().rules_version() >= Command::rules_with_allocated_payments) {
                 out.flag("extended_payments", true);
             }
@@ -314,11 +330,11 @@ class InvoicesHandler : public JSONRequestHandler {
                              sale.details.currency);
                 const DeliveryState state = delivery_state(sale, buyer);
                 if (state != DeliveryState::none) out.text("delivery", to_string(state));
-                const InvoiceContext context = invoice_context(bidder);
+                const InvoiceContext context = invoice_context(bidder, origin_of_reader(request));
                 add_coming_charge(out, sale, buyer, context);
             });
         }
-        Response response = answer(Which, sale.id, bidder, 200);
+        Response response = answer(Which, sale.id, bidder, origin_of_reader(request));
         response.headers.set(changed_header,
                              std::to_string(sale.ledger.last_change_of(PartyId::of(bidder))));
         return response;
@@ -361,7 +377,8 @@ class InvoicesHandler : public JSONRequestHandler {
     }
 
     Task<Response> list_own(JSONRequest request) {
-        const PartyId own{caller_of(request).number};
+        const CallingAccount caller = caller_of(request);
+        const PartyId own{caller.number};
         ListPage page(request);
         const std::vector<AccountNumber> numbers = book().accounts().numbers_of(own.account);
         std::set<SaleId> ids;
@@ -376,17 +393,17 @@ class InvoicesHandler : public JSONRequestHandler {
         };
         const LedgerRead read = co_await read_sales(house_, ids, is_own);
         std::string body = written_object(
-            [&](JSONObject& out) { add_own_papers(out, own, ids, read.sales(), page); });
+            [&](JSONObject& out) { add_own_papers(out, caller, ids, read.sales(), page); });
         co_return page.answer(std::move(body));
     }
 
     // Lists the account's invoices and statements, starting with the newest sale.
-    void add_own_papers(JSONObject& out, const PartyId& own, const std::set<SaleId>& ids,
+    void add_own_papers(JSONObject& out, const CallingAccount& own, const std::set<SaleId>& ids,
                         const SalesWithLedgers& sales, ListPage& page) const {
         using Entry = std::pair<const Sale*, AccountNumber>;
-        const InvoiceContext context = invoice_context(name_of_account(own.account));
-        std::vector<AccountNumber> numbers = book().accounts().merged_of(own.account);
-        numbers.insert(numbers.begin(), own.account);
+        const InvoiceContext context = invoice_context(own.name(), own.origin);
+        std::vector<AccountNumber> numbers = book().accounts().merged_of(own.number);
+        numbers.insert(numbers.begin(), own.number);
         for (const Paper* const paper : {&invoice_paper, &statement_paper}) {
             JSONList list = out.list(paper->plural());
             std::vector<Entry> all;
@@ -429,11 +446,12 @@ class InvoicesHandler : public JSONRequestHandler {
         const std::uint64_t mailed = request.query_number("mailed", UINT64_MAX).value_or(0);
         return object_response(200, [&](JSONObject& out) {
             std::string& receipt = out.begin("gift_receipt");
-            if (append_gift_receipt(receipt, sale, id.account, mailed, invoice_context())) return;
+            const InvoiceContext context = invoice_context("", origin_of_reader(request));
+            if (append_gift_receipt(receipt, sale, id.account, mailed, context)) return;
             if (!buyer.has_invoice() || balance_of(sale, buyer) > 0) {
                 throw HTTPError({409, "not_settled"}, "a gift receipt needs a paid invoice");
             }
-            append_gift_summary(receipt, sale, buyer, invoice_context());
+            append_gift_summary(receipt, sale, buyer, context);
         });
     }
 
@@ -474,22 +492,22 @@ class InvoicesHandler : public JSONRequestHandler {
 
     // The response to a repeated request shows the current state of the invoice or statement.
     Response answer_to_write(const Paper& paper, SaleId id, const std::string& bidder,
-                             const Outcome& outcome) const {
+                             const Outcome& outcome, std::uint64_t reader = 0) const {
         if (outcome.code == OutcomeCode::changed) {
             return JSONResponse::error(412, std::string("the ") + paper.name +
                                                 " has changed since it was read: read it again");
         }
         if (outcome.code != OutcomeCode::accepted) return answer_for(outcome, nullptr, 200, true);
-        Response response = answer(paper, id, bidder, 200);
+        Response response = answer(paper, id, bidder, reader);
         response.headers.set("Gavel-Index", std::to_string(outcome.index));
         return response;
     }
 
     void submit(const JSONRequest& request, const Paper& paper, const OnLedger auto& action,
                 const Responder& respond) {
-        const auto render = [this, &paper, id = action.sale_id,
-                             bidder = action.party](const Outcome& outcome) {
-            return answer_to_write(paper, id, bidder, outcome);
+        const auto render = [this, &paper, id = action.sale_id, bidder = action.party,
+                             reader = origin_of_reader(request)](const Outcome& outcome) {
+            return answer_to_write(paper, id, bidder, outcome, reader);
         };
         submitter_.submit(request, with_owner_of_line(request, action), render, respond);
     }
@@ -560,7 +578,7 @@ class InvoicesHandler : public JSONRequestHandler {
         if (!add.is_in_full) add.amount = fields.at("amount").money();
         if (tax) add.tax = read_percent(*tax);
         add.text = read_invoice_text(fields, "text");
-        add.notifies = asks_to_notify(request);
+        add.notifies = asks_to_notify(request) && names_line;
         add.has_no_rate = kind == LineKind::discount && !tax && !names_line;
         const Sale& sale = sale_in(request);
         if (kind == LineKind::shipping && is_active_staff(caller_of(request)) &&
@@ -576,7 +594,7 @@ class InvoicesHandler : public JSONRequestHandler {
         const std::uint64_t line = parse_id(request.path_parameter("line_id")).value_or(0);
         submit(request, Which,
                RemoveInvoiceLine{sale_in(request).id, party, line, Which.side,
-                                 asks_to_notify(request)},
+                                 asks_to_notify(request) && Which.side == Side::buyer},
                respond);
     }
 
@@ -746,7 +764,7 @@ class InvoicesHandler : public JSONRequestHandler {
         const SaleId id = sale_in(request).id;
         const bool with_list = is_active_staff(caller_of(request));
         co_await cards_.check(id, party, with_list);
-        co_return answer(invoice_paper, id, party, 200);
+        co_return answer(invoice_paper, id, party, origin_of_reader(request));
     }
 
     // Holds the response to an accepted refund back until Stripe has answered, too.
@@ -758,7 +776,7 @@ class InvoicesHandler : public JSONRequestHandler {
         Response logged = co_await submitted;
         if (logged.status != 200) co_return logged;
         co_await cards_.check(refund.sale_id, party, false);
-        co_return with_headers(answer(invoice_paper, refund.sale_id, party, 200), logged.headers);
+        co_return with_headers(answer(invoice_paper, refund.sale_id, party, 0), logged.headers);
     }
 
     void give_up_refund(const JSONRequest& request, const Responder& respond) {

@@ -15,6 +15,7 @@ constexpr std::int64_t never = INT64_MAX / 2;
 // `state` is LeftAuction::state. Its first byte is the format version at the time of archiving.
 Cost archived_cost(Cost cost, const std::string& state) {
     const auto version = static_cast<std::uint8_t>(state.front());
+    if (version < Command::rules_of_0_8 && !is_sale(cost.scope)) cost.scope &= ~paid_lots;
     if (version < Command::rules_with_sales) cost.scope = unknown_currency;
     return cost;
 }

@@ -58,8 +58,10 @@ Outcome AuctionBook::decide(const ConsentToCharges& consent, const Command& comm
     } else if (is_trusted) {
         const bool is_for_any_card =
             consent.is_proved && (card == nullptr || !card->has_new_sign_in);
-        sale->card_consents[consent.account] = {
-            consent.units, is_for_any_card ? 0 : consent.credential, agreed_us};
+        std::uint64_t saver = is_for_any_card ? 0 : consent.credential;
+        // A stranger may have saved this card, so the consent must not pass to the guest's own.
+        if (card != nullptr && card->origin != 0) saver = card->credential;
+        sale->card_consents[consent.account] = {consent.units, saver, agreed_us};
     } else {
         return outcome(OutcomeCode::desk_session);
     }

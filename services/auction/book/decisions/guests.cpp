@@ -74,10 +74,14 @@ Outcome AuctionBook::decide(const ChangeGuests& wanted, const Command& command) 
         }
         entries += is_listed ? 0 : 1;
         if (change.invites) invitations.push_back({name_of_account(change.account)});
-        if (!change.sends_ticket) continue;
-        if (tickets_of(*sale, accounts_, change.account) == 0)
+        const bool includes_ticket = change.invites && !change.omits_ticket &&
+                                     command.rules_version >= Command::rules_of_0_8;
+        if (!change.sends_ticket && !includes_ticket) continue;
+        if (tickets_of(*sale, accounts_, change.account) != 0) {
+            tickets.push_back({name_of_account(change.account)});
+        } else if (change.sends_ticket) {
             return outcome(OutcomeCode::no_ticket);
-        tickets.push_back({name_of_account(change.account)});
+        }
     }
     if (entries > limits::max_guests) return outcome(OutcomeCode::guests_full);
     if (sale->guests.first_clash(wanted.changes) != nullptr) {
@@ -157,7 +161,12 @@ void AuctionBook::join_guests(const MergeAccounts& both) {
         join_ticket_holders(*sales_.find_mutable(id), both);
         const std::int64_t limit_units = std::max(assigned_limit(sale, accounts_, both.account),
                                                   assigned_limit(sale, accounts_, both.into));
-        sales_.find_mutable(id)->guests.join(both.account, both.into, limit_units);
+        GuestList& guests = sales_.find_mutable(id)->guests;
+        if (accounts_.find(both.account)->rights.sale_id == id ||
+            accounts_.find(both.into)->rights.sale_id == id) {
+            guests.apply({{.account = both.into, .limit_units = limit_units}});
+        }
+        guests.join(both.account, both.into, limit_units);
     }
 }
 

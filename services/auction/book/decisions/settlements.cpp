@@ -150,7 +150,10 @@ Outcome AuctionBook::decide(const MarkSettlement& mark, const Command& command) 
         // proof fail.
         settlement.has_private_marks |= command.rules_version >= Command::rules_of_0_8 &&
                                         auction.needs_account && !settlement.is_marked();
-        if (!settlement.mark(mark.paid, mark.collected, time_us_)) continue;
+        count(auction, -1);
+        const bool is_changed = settlement.mark(mark.paid, mark.collected, time_us_);
+        count(auction, 1);
+        if (!is_changed) continue;
         ++outcome.affected;
         if (settlement.has_private_marks) {
             begin_rest(auction);

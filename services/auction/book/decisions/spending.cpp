@@ -13,11 +13,16 @@ const Sale* sale_of(const AuctionBook& book, const Auction& auction) {
     return auction.place ? book.sales().find(auction.place->sale_id) : nullptr;
 }
 
-// The sum that counts against the limit for this auction.
-std::int64_t counted_units(const Commitments& sums, const Auction& auction,
-                           std::uint8_t rules_version) {
-    const bool has_scopes = rules_version >= Command::rules_with_sales;
-    return has_scopes ? sums.in(scope_of(auction)) : sums.without_sales();
+// The sum that counts against the limit for this auction, without the cost that a new price would
+// replace. Paid lots count only against any_amount, which keeps all sums from overflowing.
+std::int64_t counted_units(const Commitments& sums, const Auction& auction, const Cost& replaced,
+                           std::int64_t limit_units, std::uint8_t rules_version) {
+    const LimitScope scope = scope_of(auction);
+    if (rules_version < Command::rules_with_sales) return sums.without_sales() - replaced.units;
+    const std::int64_t all_units = sums.in(scope)-replaced.units;
+    if (rules_version < Command::rules_of_0_8) return all_units;
+    return std::max(sums.open_in(scope) - (replaced.scope == scope ? replaced.units : 0),
+                    all_units - (any_amount - limit_units));
 }
 
 // Returns the most that the account can pay if its maximums and sealed bids are ignored. `shown` is
@@ -29,10 +34,10 @@ std::int64_t publicly_affordable_units(const AuctionBook& book, const Auction& a
                                        AccountNumber number, const Cost& shown,
                                        std::int64_t wanted_units, std::uint8_t rules_version) {
     const Person person = book.accounts().person(number);
+    const std::int64_t limit_units = limit_in(sale_of(book, auction), book.accounts(), number);
+    const Cost replaced = person.is(shown.account) ? shown : Cost();
     const auto left_beside = [&](const Commitments& sums) {
-        return limit_in(sale_of(book, auction), book.accounts(), number) -
-               counted_units(sums, auction, rules_version) +
-               (person.is(shown.account) ? shown.units : 0);
+        return limit_units - counted_units(sums, auction, replaced, limit_units, rules_version);
     };
     const bool surely_fits = rules_version >= Command::rules_with_large_sales &&
                              left_beside(book.accounts().commitments(number)) >= wanted_units;
@@ -50,10 +55,11 @@ std::optional<std::int64_t> affordable_in_all(const AuctionBook& book, const Auc
     const AccountNumber number = account_named(bidder);
     if (number == 0 || command.rules_version < Command::rules_with_accounts) return any_amount;
     const Cost own = cost_changed_by(bidder, auction);
-    const std::int64_t all_units =
-        counted_units(book.accounts().commitments(number), auction, command.rules_version);
-    const auto affordable = left_of_limit(sale_of(book, auction), book.accounts(), number,
-                                          all_units - (own.account == number ? own.units : 0));
+    const Sale* const sale = sale_of(book, auction);
+    const std::int64_t other_units = counted_units(
+        book.accounts().commitments(number), auction, own.account == number ? own : Cost(),
+        limit_in(sale, book.accounts(), number), command.rules_version);
+    const auto affordable = left_of_limit(sale, book.accounts(), number, other_units);
     if (!affordable || *affordable >= wanted_units) return affordable;
     const bool is_entered = command.rules_version >= Command::rules_with_people &&
                             book.operator_of(command) != nullptr &&

@@ -55,6 +55,7 @@ void require_role(Role role, Codec& codec) {
 
 void fields(Is<AccountRights> auto& rights, auto& codec) {
     codec(rights.role, rights.limit_units);
+    codec.numbered(field<1, 36>(rights.follows_sale), field<2, 36>(rights.sale_id));
     require_role(rights.role, codec);
     require_limit(rights.limit_units, codec);
 }

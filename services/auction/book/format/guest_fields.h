@@ -46,7 +46,8 @@ void fields(Is<GuestChange> auto& change, auto& codec) {
                    field<6, 23>(change.invites),        //
                    field<7, 35>(change.is_coming),      //
                    field<8, 35>(change.companions),     //
-                   field<9, 35>(change.sends_ticket));
+                   field<9, 35>(change.sends_ticket),   //
+                   field<10, 36>(change.omits_ticket));
     require_companions(change.companions.value_or(0), codec);
     if (change.limit_units) require_limit(change.limit_units->value_or(0), codec);
     codec.require(change.paddle.value_or("").size() <= limits::max_paddle_bytes &&

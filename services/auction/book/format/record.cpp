@@ -625,7 +625,8 @@ void fields(Is<AddCredential> auto& add, auto& codec) {
                    field<2, 18>(add.is_for_bidding),  //
                    field<3, 25>(add.is_proved),       //
                    field<4, 32>(add.if_revocations),  //
-                   field<5, 32>(add.is_from_code));
+                   field<5, 32>(add.is_from_code),    //
+                   field<6, 36>(add.origin));
     codec.require(add.kind == CredentialKind::link ||
                       (add.kind == CredentialKind::token && add.account != house_account),
                   "a credential has a kind that cannot be added");
@@ -849,6 +850,7 @@ std::uint64_t fingerprint_of(const Action& action) {
         } else if constexpr (std::same_as<T, CreateAccounts> || std::same_as<T, AddCredential>) {
             T as_sent = known;
             as_sent.lifetime_us = 1;  // the gateway counts it from the time of each attempt
+            as_sent.rights = {known.rights.role, known.rights.limit_units};
             return fingerprint_of_known(as_sent);
         } else if constexpr (std::same_as<T, NoteRequest>) {
             return fingerprint_of_known(NoteRequest{.credential = known.credential});

@@ -1,5 +1,7 @@
 #include "services/auction/book/guests/in_sale.h"
 
+#include <algorithm>
+
 #include "common/base/mutant.h"
 #include "services/auction/book/tables/account_table.h"
 
@@ -11,6 +13,17 @@ bool has_approving_ticket(const Sale& sale, AccountNumber holder, const Guest* e
     const auto ticket = sale.ticket_holders.find(holder);
     if (ticket == sale.ticket_holders.end()) return false;
     return ticket->second == TicketStanding::paid || (entry != nullptr && entry->is_checked_in);
+}
+
+bool has_own_limit_in(const Sale& sale, const AccountRights& rights) {
+    return rights.limit_units != 0 &&
+           (rights.sale_id == 0 || rights.sale_id == sale.id || sale.details.is_rehearsal);
+}
+
+std::int64_t own_limit_in(const Sale& sale, const AccountRights& rights) {
+    if (!has_own_limit_in(sale, rights)) return 0;
+    return rights.follows_sale ? sale.details.guest_limit_units.value_or(any_amount)
+                               : rights.limit_units;
 }
 
 }  // namespace
@@ -34,7 +47,7 @@ SaleLimit sale_limit_of(const Sale& sale, const AccountTable& accounts, AccountN
     if (guest != nullptr && guest->limit_units)
         return {*guest->limit_units, SaleLimit::Source::entry};
     const SaleDetails& details = sale.details;
-    SaleLimit best{accounts.find(number)->rights.limit_units};
+    SaleLimit best{own_limit_in(sale, accounts.find(number)->rights)};
     if (details.card_limit_units > best.units && has_card_limit(sale, accounts, holder)) {
         best = {details.card_limit_units, SaleLimit::Source::card};
     }
@@ -47,21 +60,21 @@ SaleLimit sale_limit_of(const Sale& sale, const AccountTable& accounts, AccountN
 
 std::int64_t assigned_limit(const Sale& sale, const AccountTable& accounts, AccountNumber number) {
     const SaleLimit limit = sale_limit_of(sale, accounts, number);
-    return limit.source == SaleLimit::Source::entry ? limit.units
-                                                    : limit_in(nullptr, accounts, number);
+    if (limit.source == SaleLimit::Source::entry) return limit.units;
+    return own_limit_in(sale, accounts.find(number)->rights);
 }
 
 std::int64_t limit_in(const Sale* sale, const AccountTable& accounts, AccountNumber number) {
     const Account* const account = accounts.find(number);
     if (account == nullptr) return any_amount;
-    if (sale == nullptr) return account->rights.limit_units;
+    if (sale == nullptr) return account->rights.units_outside_sales();
     return sale_limit_of(*sale, accounts, number).units;
 }
 
 bool is_approved(const Sale& sale, const AccountTable& accounts, AccountNumber number) {
     const Account& account = *accounts.find(accounts.holder_of(number));
     const Guest* const guest = sale.guests.find(accounts.holder_of(number));
-    return account.rights.role != Role::bidder || account.rights.limit_units != 0 ||
+    return account.rights.role != Role::bidder || has_own_limit_in(sale, account.rights) ||
            (guest != nullptr && guest->limit_units.value_or(0) != 0);
 }
 
@@ -77,12 +90,21 @@ std::optional<std::int64_t> left_of_limit(const Sale* sale, const AccountTable& 
 
 bool awaits_approval(const Sale& sale, const AccountTable& accounts, AccountNumber number) {
     const Account& account = *accounts.find(number);
-    if (account.rights.limit_units != 0 || account.rights.role != Role::bidder ||
+    if (has_own_limit_in(sale, account.rights) || account.rights.role != Role::bidder ||
         account.state != AccountState::active || !account.has_record() ||
         accounts.is_merged(number)) {
         return false;
     }
     return sale_limit_of(sale, accounts, number).source == SaleLimit::Source::account;
+}
+
+bool asks_for_approval(const Sale& sale, const AccountTable& accounts, AccountNumber number) {
+    const Account& account = *accounts.find(number);
+    if (account.was_staff || !awaits_approval(sale, accounts, number)) return false;
+    return account.rights.sale_id == 0 || sale.guests.find(number) != nullptr ||
+           std::ranges::any_of(account.credentials, [&accounts](CredentialId id) {
+               return accounts.find_credential(id)->kind == CredentialKind::cookie;
+           });
 }
 
 std::string paddle_in(const Sale* sale, const AccountTable& accounts, AccountNumber number) {

@@ -29,7 +29,8 @@ struct SaleLimit {
 
 // The limit of the account's entry on the guest list. Without one, the highest of these, and the
 // first if they are equal:
-// - the account's own limit;
+// - the account's own limit, unless that is for another sale. If nobody has chosen it, the sale's
+//   `guest_limit` takes its place;
 // - the sale's `card_limit`, if has_card_limit();
 // - its `guest_limit`, with `tickets_approve` and a paid ticket, or a free one and the check-in.
 // REQUIRES: the account exists
@@ -53,6 +54,9 @@ std::optional<std::int64_t> left_of_limit(const Sale* sale, const AccountTable& 
 // True for a guest who has created her own account, and whose limit is still 0. The desk, a saved
 // card or a ticket can raise it. False for the account of a sign-in slip that nobody has used yet.
 bool awaits_approval(const Sale& sale, const AccountTable& accounts, AccountNumber number);
+// The same for the desk's list of who waits. That leaves out former staff, and the guests of other
+// sales who are neither on the guest list nor signed in.
+bool asks_for_approval(const Sale& sale, const AccountTable& accounts, AccountNumber number);
 
 // The account's paddle in the sale; "" if it has none. Once the guest list has any paddles, an
 // account's own paddle is valid only if the account is listed without a paddle, the house chose

@@ -42,6 +42,7 @@ struct GuestChange {
     std::optional<bool> is_coming = {};
     std::optional<std::int64_t> companions = {};
     bool sends_ticket = false;  // queues a mail, like `invites`
+    bool omits_ticket = false;  // otherwise `invites` also mails the ticket, if the guest has one
     bool operator==(const GuestChange&) const = default;
 };
 

@@ -99,7 +99,8 @@ void fields(Is<SavedCard> auto& card, auto& codec) {
                    field<2, 25>(card.has_new_sign_in),  //
                    field<3, 28>(card.state),            //
                    field<4, 28>(card.state_since_us),   //
-                   field<5, 33>(card.is_from_payment));
+                   field<5, 33>(card.is_from_payment),  //
+                   field<6, 36>(card.origin));
     codec.require(card.state <= CardState::blocked, "a card has an unknown state");
 }
 

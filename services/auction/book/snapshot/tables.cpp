@@ -18,7 +18,8 @@ void fields(Is<Account> auto& account, auto& codec) {
                    field<4, 19>(account.is_consignor),           //
                    field<5, 19>(account.invoiced_version),       //
                    field<6, 25>(account.is_public_if_approved),  //
-                   field<7, 28>(account.record_lacks_name));
+                   field<7, 28>(account.record_lacks_name),      //
+                   field<8, 36>(account.was_staff));
     codec.require(account.state <= AccountState::deleted, "an account has an unknown state");
 }
 
@@ -28,7 +29,8 @@ void fields(Is<Credential> auto& credential, auto& codec) {
     codec.numbered(field<1, 18>(credential.maker),           //
                    field<2, 18>(credential.is_for_bidding),  //
                    field<3, 25>(credential.is_proved),       //
-                   field<4, 32>(credential.is_from_code));
+                   field<4, 32>(credential.is_from_code),    //
+                   field<5, 36>(credential.origin));
     codec.require(credential.kind <= CredentialKind::token && credential.uses > 0,
                   "a credential has an unknown kind or no uses");
     require_time(credential.expires_us, codec);

@@ -106,10 +106,13 @@ Outcome AccountTable::apply(const SetAccount& change, const Context& context) {
     }
     const bool was_operator = account.is_active_operator();
     account.state = change.state.value_or(account.state);
-    account.rights.limit_units = change.limit_units.value_or(account.rights.limit_units);
+    if (change.limit_units) account.rights = {account.rights.role, *change.limit_units};
     update_merged(change.account);
     if (account.state == AccountState::deleted) remove_all(change.account);
     if (change.role) {
+        if (context.rules_version >= Command::rules_of_0_8 && is_staff(account.rights.role)) {
+            account.was_staff = !is_staff(*change.role);
+        }
         account.rights.role = *change.role;
         // No cookie lives longer than one of the new role.
         const std::int64_t latest_us = context.now_us + cookie_lifetime_us(*change.role);
@@ -156,7 +159,7 @@ Outcome AccountTable::apply(const AddCredential& add_one, const Context& context
     make_room(add_one.account, context);
     add({add_one.sha256, add_one.kind, add_one.account, add_one.rights, add_one.uses,
          context.now_us, context.now_us + add_one.lifetime_us, context.maker(),
-         add_one.is_for_bidding, add_one.is_proved, add_one.is_from_code});
+         add_one.is_for_bidding, add_one.is_proved, add_one.is_from_code, add_one.origin});
     // The maker may have lost the role since the command was appended.
     const Role role = add_one.account == house_account ? add_one.rights.role : account->rights.role;
     if (context.knows_people() && is_staff(role)) remove_unbacked_links();
@@ -205,7 +208,7 @@ Outcome AccountTable::apply(const RedeemLink& redeem, const Context& context) {
     make_room(number, context);
     add({redeem.cookie, CredentialKind::cookie, number, rights, 1, now_us,
          now_us + cookie_lifetime_us(rights.role), used.maker, used.is_for_bidding, used.is_proved,
-         used.is_from_code});
+         used.is_from_code, used.origin});
     return outcome_of(OutcomeCode::accounts_changed, number);
 }
 

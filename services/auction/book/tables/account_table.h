@@ -40,6 +40,7 @@ struct Account {
     // only while the house has approved the account.
     bool is_public_if_approved = false;
     bool record_lacks_name = false;  // see ChangePeople::Change::lacks_name
+    bool was_staff = false;          // its role was taken, so its limit of 0 is no request
 
     bool has_record() const { return record != Digest(); }
     bool has_name() const {
@@ -65,9 +66,13 @@ struct Credential {
     bool is_proved = false;
     // It follows from a mailed code, which is short enough to be guessed. It is never proved.
     bool is_from_code = false;
+    // The e-mail address, typed by the desk, from which it follows (contract/person.h); 0: none.
+    std::uint64_t origin = 0;
 
     // True if it gives only a bidder's rights while its account has this role.
-    bool is_limited(Role role) const { return is_for_bidding || (is_from_code && is_staff(role)); }
+    bool is_limited(Role role) const {
+        return is_for_bidding || ((is_from_code || origin != 0) && is_staff(role));
+    }
 };
 
 // The price that an account may have to pay for an auction. Account 0: nobody's.

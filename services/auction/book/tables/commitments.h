@@ -15,9 +15,11 @@ namespace gavel::auction {
 // Snapshots store these values.
 using LimitScope = std::uint64_t;
 
-// Lots that left the book before there were scopes. They count for each currency.
+// Lots that left the book before there were scopes.
 inline constexpr LimitScope unknown_currency = 0;
 inline constexpr LimitScope first_currency_scope = LimitScope{1} << 63;
+// Added to the scope of a currency for its lots that are marked as paid.
+inline constexpr LimitScope paid_lots = LimitScope{1} << 62;
 
 // REQUIRES: a code of ISO 4217, or "" for lots without a currency.
 inline LimitScope scope_of_currency(std::string_view code) {
@@ -30,7 +32,12 @@ inline bool is_sale(LimitScope scope) {
     return scope != unknown_currency && scope < first_currency_scope;
 }
 
-// REQUIRES: !is_sale(scope)
+// True if the lots of this scope no longer use up a limit.
+inline bool is_released(LimitScope scope) {
+    return scope == unknown_currency || (!is_sale(scope) && (scope & paid_lots) != 0);
+}
+
+// REQUIRES: !is_sale(scope) && !is_released(scope)
 inline std::string currency_of_scope(LimitScope scope) {
     std::string code;
     for (scope &= ~first_currency_scope; scope != 0; scope >>= 8) {
@@ -55,9 +62,14 @@ class Commitments {
         if (sum->units == 0) sums_.erase(sum);
     }
     // What counts against the limit for a lot of this scope.
+    std::int64_t open_in(LimitScope scope) const {
+        return sum_if([scope](LimitScope other) { return other == scope; });
+    }
+    // The same with the released lots, which counted before format 36.
     std::int64_t in(LimitScope scope) const {
         return sum_if([scope](LimitScope other) {
-            return other == scope || (other == unknown_currency && !is_sale(scope));
+            return other == scope ||
+                   (!is_sale(scope) && (other == unknown_currency || other == (scope | paid_lots)));
         });
     }
     // Of all currencies together.

@@ -5,6 +5,22 @@
 
 // The part of AccountTable that merges accounts.
 namespace gavel::auction {
+namespace {
+
+// The higher limit stays, but one that somebody has chosen takes precedence. The limit for a single
+// sale has moved to that sale's guest list.
+AccountRights joined_rights(const AccountRights& holder, const AccountRights& merged) {
+    const auto chosen = [](const AccountRights& rights) {
+        return rights.follows_sale ? 0 : rights.units_outside_sales();
+    };
+    const std::int64_t units = std::max(chosen(holder), chosen(merged));
+    if (units != 0 || holder.units_outside_sales() + merged.units_outside_sales() == 0) {
+        return {holder.role, units};
+    }
+    return {.role = holder.role, .limit_units = any_amount, .follows_sale = true};
+}
+
+}  // namespace
 
 std::string AccountTable::holder_named(const std::string& name) const {
     const AccountNumber number = account_named(name);
@@ -39,8 +55,9 @@ std::optional<OutcomeCode> AccountTable::refusal_to_merge(const MergeAccounts& b
         }
     }
     if (both.account == both.into) return OutcomeCode::not_mergeable;
-    for (const auto& [scope, units] : commitments(both.account).sums()) {
-        if (units > any_amount - commitments(both.into).in(scope))
+    for (const auto& sum : commitments(both.account).sums()) {
+        const LimitScope scope = is_sale(sum.scope) ? sum.scope : sum.scope & ~paid_lots;
+        if (commitments(both.account).in(scope) > any_amount - commitments(both.into).in(scope))
             return OutcomeCode::merge_too_large;
     }
     const std::size_t count = merged_of(both.into).size() + numbers_of(both.account).size();
@@ -63,7 +80,7 @@ void AccountTable::merge(const MergeAccounts& both) {
     }
     ++merged.revocations;  // revoke its mailed links, which the holder could not revoke
     holder.is_consignor = holder.is_consignor || merged.is_consignor;
-    holder.rights.limit_units = std::max(holder.rights.limit_units, merged.rights.limit_units);
+    holder.rights = joined_rights(holder.rights, merged.rights);
     update_merged(both.into);
     cards_.join(both.account, both.into);
     ++people_version_;
@@ -80,7 +97,9 @@ void AccountTable::move_sums(AccountNumber merged) {
 void AccountTable::update_merged(AccountNumber holder) {
     for (const AccountNumber number : merged_of(holder)) {
         accounts_[number].state = accounts_[holder].state;
-        accounts_[number].rights.limit_units = accounts_[holder].rights.limit_units;
+        const Role role = accounts_[number].rights.role;
+        accounts_[number].rights = accounts_[holder].rights;
+        accounts_[number].rights.role = role;
     }
 }
 

@@ -24,7 +24,10 @@ struct SavedCard {
     CardState state = CardState::usable;
     std::int64_t state_since_us = 0;  // Unix time; 0: it has always been usable
     bool is_from_payment = false;     // `session` has paid for a purchase
+    std::uint64_t origin = 0;         // Credential::origin of the one that saved the card
 
+    // The reader of an address that the desk has typed may be a stranger.
+    bool is_hidden_from(std::uint64_t reader) const { return reader != 0 && reader != origin; }
     // The desk can sign in as any guest, so not every session of the account may give consent.
     bool trusts(std::uint64_t other_credential, bool is_proved) const {
         return other_credential == credential || (is_proved && !has_new_sign_in);

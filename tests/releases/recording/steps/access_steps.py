@@ -31,8 +31,9 @@ class AccessSteps(Steps):
     def _corrected_address(self) -> None:
         """The correction ends the guest's session. The desk can correct the address again."""
         path, _ = self._sign_in(self._card("bidder"), "Mistyped")
-        for address in ("mistpyed@example.org", "mistyped@example.org"):
-            self._do("PUT", path + "/email", {"email": address}, ADMIN)
+        for address, present in (("mistpyed@example.org", None),
+                                 ("mistyped@example.org", "mistpyed@example.org")):
+            self._do("PUT", path + "/email", {"email": address, "replaces": present}, ADMIN)
         self.reads.append(request("GET", path, None, ADMIN))
         self.writes.append(request("PUT", path + "/email", {
             "email": "right@example.org", "replaces": "mistyped@example.org"}, ADMIN))

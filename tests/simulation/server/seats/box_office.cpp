@@ -178,7 +178,7 @@ void BoxOffice::return_unit(const Seat& seat) {
 }
 
 void BoxOffice::void_order(const Seat& seat) {
-    demand("DELETE", "items/" + seat.item + "/orders/" + seat.order, {{"notify", true}},
+    demand("DELETE", "items/" + seat.item + "/orders/" + seat.order, json::object(),
            [this, &seat](const json&) {
                count("voids");
                for (Seat& one : seats_) one.is_returned |= one.order == seat.order;
@@ -192,7 +192,6 @@ void BoxOffice::release(AccountNumber buyer) {
     const Seats lost = standing([=](const Seat& one) { return !is_exempt && one.buyer == buyer; });
     demand("POST", "tickets/release",
            {{"kinds", json::array({"unpaid", "free"})},
-            {"notify", true},
             {"buyers", json::array({name_of_account(buyer)})}},
            [this, lost](const json& answer) {
                count(lost.empty() ? "releases that spare a payer" : "releases");
@@ -308,7 +307,7 @@ void BoxOffice::merge(AccountNumber buyer, AccountNumber into) {
 }
 
 void BoxOffice::erase(AccountNumber buyer) {
-    demand("DELETE", "/api/accounts/" + std::to_string(buyer), json::object(),
+    demand("DELETE", "/api/accounts/" + std::to_string(buyer), {{"force", true}},
            [this, buyer](const json&) {
                buyers_.erase(buyer);
                for (Seat& seat : seats_) {

@@ -66,11 +66,13 @@ void end_saving(Sale* sale, const Checkout& checkout, const CardFact& fact,
         !can_have_card(context.accounts, holder)) {
         return discard_card(checkout, fact, context);
     }
+    const Credential* const saver = context.accounts.find_credential(checkout.credential);
     context.accounts.cards().keep(holder, {.key = fact.key,
                                            .session = fact.id,
                                            .is_live = checkout.start.is_live,
                                            .credential = checkout.credential,
-                                           .is_from_payment = keep.has_value()});
+                                           .is_from_payment = keep.has_value(),
+                                           .origin = saver == nullptr ? 0 : saver->origin});
     note_card_state(checkout.start.party, fact.key, fact, context);
     if (!keep || keep->units == 0 || sale == nullptr) return;
     sale->card_consents[holder] = {keep->units, keep->is_proved ? 0 : keep->credential,

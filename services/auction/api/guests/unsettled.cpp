@@ -1,4 +1,4 @@
-#include "services/auction/api/guests/deletion_warning.h"
+#include "services/auction/api/guests/unsettled.h"
 
 #include <optional>
 #include <string>
@@ -91,12 +91,9 @@ std::string counted_text(std::int64_t count, const char* noun) {
 }
 
 // "the account owes 80.00 EUR in sale 3, holds 2 tickets in sale 4"; "" if all is settled.
-std::string deletion_warning(const std::vector<UnsettledSale>& sales,
-                             std::optional<std::int64_t> unpaid_lots, std::int64_t receipts) {
+std::string unsettled_text(const std::vector<UnsettledSale>& sales, std::int64_t unpaid_lots) {
     std::vector<std::string> facts;
-    if (receipts != 0) facts.push_back("loses " + counted_text(receipts, "waiting gift receipt"));
-    if (!unpaid_lots) facts.emplace_back("may have unpaid lots in the archive");
-    if (unpaid_lots > 0) facts.push_back("has " + counted_text(*unpaid_lots, "unpaid lot"));
+    if (unpaid_lots > 0) facts.push_back("has " + counted_text(unpaid_lots, "unpaid lot"));
     for (const UnsettledSale& one : sales) {
         const Currency& currency = one.sale->details.currency;
         const std::string place = " in sale " + std::to_string(one.sale->id);
@@ -105,6 +102,10 @@ std::string deletion_warning(const std::vector<UnsettledSale>& sales,
             std::string fact = debt > 0 ? "owes " : "is owed ";
             append_units(fact, debt > 0 ? debt : -debt, currency);
             facts.push_back(fact + ' ' + currency.code + place);
+        }
+        if (one.waiting_receipts != 0) {
+            facts.push_back("waits for " + counted_text(one.waiting_receipts, "gift receipt") +
+                            place);
         }
         if (one.unsent_parcels != 0) facts.push_back("waits for a parcel" + place);
         if (one.tickets != 0)
@@ -144,19 +145,12 @@ Task<Response> unsettled_response(AuctionHouse* house, AccountNumber number) {
     co_return JSONResponse::rendered(200, written_object(add_members));
 }
 
-std::int64_t waiting_receipts_of(const AuctionBook& book, AccountNumber number) {
-    std::int64_t receipts = 0;
-    for (const UnsettledSale& one : unsettled_sales(book, number)) receipts += one.waiting_receipts;
-    return receipts;
-}
-
-Task<Response> with_deletion_warning(AuctionHouse* house, AccountNumber number,
-                                     std::int64_t receipts, Response deleted) {
+Task<> require_settled(AuctionHouse* house, AccountNumber number) {
     const std::optional<std::int64_t> lots = co_await count_unpaid_lots(house, number);
-    const std::string warning =
-        deletion_warning(unsettled_sales(house->live().book(), number), lots, receipts);
-    if (!warning.empty()) deleted.headers.set("Gavel-Warning", warning);
-    co_return deleted;
+    if (!lots) throw HTTPError(archive_unavailable());
+    const std::string facts = unsettled_text(unsettled_sales(house->live().book(), number), *lots);
+    if (facts.empty()) co_return;
+    throw HTTPError({409, "account_unsettled"}, facts + ": settle that, or send force: true");
 }
 
 }  // namespace gavel::auction
