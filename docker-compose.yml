@@ -67,6 +67,7 @@ x-log: &log
   <<: *common
   STRIPE_SECRET_KEY: ${STRIPE_SECRET_KEY:-}
   STRIPE_WEBHOOK_SECRET: ${STRIPE_WEBHOOK_SECRET:-}
+  STRIPE_TEST_SALES: ${STRIPE_TEST_SALES:-}
 
 x-raft: &raft
   <<: *log

@@ -284,6 +284,8 @@ std::vector<Route> rest_routes() {
          &InvoicesAPI::write},
         {"POST", "/api/sales/<sale_id>/invoices/<account>/refunds/give_up", operators,
          audited("refund force"), &InvoicesAPI::write},
+        {"POST", "/api/sales/<sale_id>/invoices/<account>/refunds/decide", by_log(desk),
+         audited("reduce_price"), &InvoicesAPI::write},
         {"GET", "/api/sales/<sale_id>/card_payments", by_log(staff), unaudited,
          &RelayAPI::read_secret},
         {"GET", "/api/sales/<sale_id>/charges", by_log(staff), unaudited, &RelayAPI::read_secret},

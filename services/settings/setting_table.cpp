@@ -270,6 +270,9 @@ std::vector<SettingRow> make_setting_table() {
          "signing secret of Stripe's messages to /api/stripe/webhook", none,
          [](In in, Settings& to) { to.stripe.webhook_secret = in.text; },
          secret_on_page(setup_part::cards)});
+    add({"STRIPE_TEST_SALES", Topic::cards,
+         "1: on a staging server, test cards pay in all sales, and not only in rehearsals", "0",
+         [](In in, Settings& to) { to.stripe.has_test_sales = in.flag(); }});
     add({"STRIPE_URL", Topic::cards, "another server for Stripe's API, for tests",
          "https://api.stripe.com", read::stripe_url});
 

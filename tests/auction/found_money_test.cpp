@@ -193,8 +193,9 @@ TEST_CASE_FIXTURE(LostHouse, "found: a lost sale's payment needs a real sale in 
     other.currency = currency_named("EUR");
     CHECK(house.send(AssignPayment{house.sale(other), "#1", payment}) ==
           OutcomeCode::payment_currency);
-    other.is_rehearsal = true;
-    CHECK(house.send(AssignPayment{house.sale(other), "#1", payment}) == OutcomeCode::rehearsal);
+    other.is_rehearsal = true;  // it would take this test payment, if it had its currency
+    CHECK(house.send(AssignPayment{house.sale(other), "#1", payment}) ==
+          OutcomeCode::payment_currency);
     house.accept(AssignPayment{id, "a guest without an account", payment});
     CHECK(house.seats().count == 1);
 }

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "services/auction/book/billing/cards/charges.h"
+#include "services/auction/book/billing/invoices/refunds.h"
 #include "services/auction/book/sums/positions.h"
 #include "tests/auction/gala_book.h"
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "services/auction/book/billing/cards/charges.h"
+#include "services/auction/book/billing/invoices/refunds.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/invariants/card_invariants.h"
 #include "services/auction/book/invariants/invariants.h"
@@ -372,16 +373,50 @@ TEST_CASE("charges: a restore stops them until the search has ended and an opera
     b.accept(b.charge(100));
 }
 
-TEST_CASE("charges: a rehearsal takes no consent, charge or held order") {
+TEST_CASE("charges: a rehearsal takes test cards, and no real ones") {
     OnlineSale b;
     SaleDetails details = evening();
     details.is_rehearsal = true;
     b.id = b.sale(details);
     b.accept(steer(b.id, SaleStep::open).action);
     b.accept(SetItem{.sale_id = b.id, .name = "Ticket", .price = money(50).units});
-    CHECK(b.consent(300) == OutcomeCode::rehearsal);
-    CHECK(b.send(b.charge(100)) == OutcomeCode::rehearsal);
-    CHECK(b.send(b.tickets("#1", 1), "#1") == OutcomeCode::rehearsal);
+    b.owe_with_card();
+    ChargeCards charge = b.charge(100);
+    PlaceOrder tickets = b.tickets("#1", 1);
+    charge.is_live = tickets.is_live = true;
+    CHECK(b.send(charge) == OutcomeCode::rehearsal);
+    CHECK(b.send(tickets, "#1") == OutcomeCode::rehearsal);
+    b.accept(b.charge(100));
+    b.accept(b.tickets("#1", 1), "#1");
+}
+
+TEST_CASE("refunds: a loss needs a decision, and a disputed payment is not handed back") {
+    OnlineSale b;
+    b.owe_with_card();
+    b.accept(b.charge(100));
+    const CardFact charge = b.open_newest();
+    b.end(charge, CardFact::Kind::paid);
+    RecordPayment refund = b.cash(10);
+    refund.units = -refund.units;
+    refund.is_undecided = true;
+    CHECK(b.send(refund) == OutcomeCode::needs_reduce_price);
+    CHECK(b.send(DecideRefunds{b.id, "#1"}) == OutcomeCode::no_undecided_refund);
+
+    const auto report = [&](CardFact::Kind kind, const char* id, std::int64_t whole,
+                            CardCase::Status status) {
+        b.accept(CardFact{b.id, kind, "", id, charge.payment, money(whole).units, status, "", 0,
+                          b.gala().details.currency});
+    };
+    report(CardFact::Kind::refund, "re", 30, CardCase::Status::done);
+    CHECK(undecided_refunds(b.gala(), b.guest(), b.cards()) == money(30).units);
+    b.accept(DecideRefunds{b.id, "#1", true});
+    CHECK(balance_of(b.gala(), b.guest()) == 0);
+
+    report(CardFact::Kind::dispute, "dp", 70, CardCase::Status::open);
+    refund.is_undecided = false;
+    CHECK(b.send(refund) == OutcomeCode::payment_disputed);
+    report(CardFact::Kind::dispute, "dp", 70, CardCase::Status::done);
+    CHECK(undecided_refunds(b.gala(), b.guest(), b.cards()) == 0);
 }
 
 TEST_CASE("held orders: one reserves its units, and is on no bill until it is paid") {

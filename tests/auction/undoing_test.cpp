@@ -135,6 +135,21 @@ TEST_CASE("undo: a clerk takes back neither an act that touches her own bill, no
     CHECK(sum_of(g.party("#3").payouts) == 0);
 }
 
+TEST_CASE("undo: a lot whose payment is undone can be paid out only as an advance") {
+    UndoingDesk g;
+    g.apply({.action = CreateAccounts{1, {Role::clerk, any_amount}}});
+    g.sell_lot(100, 0, "#3");
+    const RecordPayment payout{.sale_id = g.id,
+                               .party = "#3",
+                               .units = GalaBook::pound,
+                               .is_payout = true,
+                               .is_undecided = true};
+    const PaymentId payment = g.enter(g.payment(100));
+    CHECK(g.send(payout) == OutcomeCode::accepted);
+    CHECK(g.undo(payment) == OutcomeCode::accepted);
+    CHECK(g.send(payout) == OutcomeCode::needs_advance);
+}
+
 TEST_CASE("undo: a discount on the whole bill that a refund has displaced returns") {
     UndoingDesk g;
     const ReducedLine seat = g.book_seats(1);

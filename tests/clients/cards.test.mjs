@@ -48,6 +48,7 @@ async function billIn(sale, amount) {
 }
 
 const checkout = (path, body = {}) => api(`${path}/checkout`, body);
+const owedAgain = (amount) => ({ amount, reduce_price: false });
 const checked = async (path) => (await api(`${path}/checkout/check`, {})).invoice;
 const amounts = (invoice) => invoice.payments.map(({ amount }) => amount);
 const cases = (invoice) => invoice.card_cases?.map(({ kind, status }) => `${kind} ${status}`);
@@ -158,13 +159,13 @@ describe('cards', () => {
     assert.equal(fake.sessions.length, earlier + 1);
     await comesTo(path, [50]);
     fake.faults['refunds.create'] = [() => gavel.end('SIGKILL')];
-    const refund = () => api(`${path}/refunds`, { amount: 5 }, { 'Idempotency-Key': 'a' });
+    const refund = () => api(`${path}/refunds`, owedAgain(5), { 'Idempotency-Key': 'a' });
     await assert.rejects(refund());
     await gavel.end('SIGKILL');
     await gavel.start();
     assert.equal((await refund()).status, 200);
     fake.faults['refunds.create'] = ['late 500'];
-    await api(`${path}/refunds`, { amount: 7 });
+    await api(`${path}/refunds`, owedAgain(7));
     await comesTo(path, [50, -5, -7]);
     assert.equal((await official.refunds.list({ payment_intent: payment })).data.length, 2);
   });
@@ -213,7 +214,7 @@ describe('cards', () => {
       assert.deepEqual([now.total, now.balance, cases(now)], [40, balance, [`refund ${status}`]]);
     }
     fake.faults['refunds.create'] = [() => fake.dispute(payment)];
-    const refused = (await api(`${path}/refunds`, { amount: 60 })).invoice.card_cases[1];
+    const refused = (await api(`${path}/refunds`, owedAgain(60))).invoice.card_cases[1];
     assert.deepEqual([refused.status, refused.reason], ['failed', 'charge_disputed']);
   });
 
@@ -240,7 +241,7 @@ describe('cards', () => {
     await comesTo(holders, [10]);
     const again = { amount: 10, method: 'card', provider_id: fake.session(url).payment_intent };
     assert.equal((await api(`${path}/payments`, again)).status, 200);
-    assert.deepEqual(amounts((await api(`${holders}/refunds`, { amount: 4 })).invoice), [10, -4]);
+    assert.deepEqual(amounts((await api(`${holders}/refunds`, owedAgain(4))).invoice), [10, -4]);
   });
 
   it('amounts have the units of Stripe', async () => {
@@ -253,14 +254,34 @@ describe('cards', () => {
       assert.equal(fake.session(url).amount_total, charged);
       fake.pay(url);
       await checked(path);
-      assert.deepEqual(amounts((await api(`${path}/refunds`, { amount: paid })).invoice), [paid, -paid]);
+      assert.deepEqual(amounts((await api(`${path}/refunds`, owedAgain(paid))).invoice), [paid, -paid]);
       assert.equal(fake.refunds.at(-1).amount, charged);
     }
   });
 
-  it('rehearsals and amounts beyond the limits get no page', async () => {
+  it('disputed money is neither handed back in cash nor paid to a consignor', async () => {
+    const path = await bill(10);
+    const sale = saleOf(path);
+    const lot = { sale_id: sale.split('/').at(-1), name: 'Jug', starting_bid: 1, seller: 'carl' };
+    const { auction: { id } } = await api('/auctions', lot);
+    await api(`${sale}/open`, {});
+    await api(`/auctions/${id}/bid`, { bidder: `#${path.split('/').at(-1)}`, amount: 90 });
+    await api(`${sale}/close`, {});
+    const payment = fake.pay((await checkout(path)).url);
+    await checked(path);
+    const dispute = fake.dispute(payment);
+    await checked(path);
+    const send = (target, body) => api(target, { ...body, method: 'cash' });
+    const payOut = () => send(`${sale}/statements/carl/payouts`, { amount: 90 });
+    assert.equal((await send(`${path}/payments`, owedAgain(-1))).code, 'payment_disputed');
+    assert.equal((await payOut()).code, 'needs_advance');
+    fake.setDispute(dispute.id, 'won');
+    await checked(path);
+    assert.equal((await payOut()).status, 200);
+  });
+
+  it('amounts beyond the limits get no page', async () => {
     const earlier = fake.sessions.length;
-    assert.equal((await checkout(await bill(10, { rehearsal: true }))).code, 'rehearsal');
     for (const [amount, currency] of [[0.49, 'EUR'], [1_000_000, 'EUR'], [0.1, 'ZAR']]) {
       assert.equal((await checkout(await bill(amount, { currency }))).code, 'card_amount');
     }
@@ -288,7 +309,7 @@ describe('cards', () => {
     assert.ok(Math.abs(params.expires_at - fake.now - 3_600) < 60);
     fake.pay(url);
     await checked(path);
-    const { invoice } = await api(`${path}/refunds`, { amount: 1 });
+    const { invoice } = await api(`${path}/refunds`, owedAgain(1));
     assert.deepEqual(invoice.payments.map(({ test }) => test), [true, true]);
   });
 
@@ -297,7 +318,7 @@ describe('cards', () => {
     await api(`${path}/lines`, { kind: 'charge', amount: 5 });
     assert.equal((await api(`${path}/checkout`, {}, await signedIn('auditor'))).status, 403);
     const tooLong = { 'Idempotency-Key': 'k'.repeat(1_000) };
-    assert.equal((await api(`${path}/refunds`, { amount: 1 }, tooLong)).status, 400);
+    assert.equal((await api(`${path}/refunds`, owedAgain(1), tooLong)).status, 400);
   });
 
   it('an idempotency key opens one page', async () => {
@@ -329,7 +350,7 @@ describe('cards', () => {
     const { path } = await paidBill(10);
     fake.paused = { calls: ['refunds.create', 'sessions.create'] };
     try {
-      await api(`${path}/refunds`, { amount: 10 });
+      await api(`${path}/refunds`, owedAgain(10));
       assert.equal((await checkout(await bill(10))).code, 'card_refused');
       await eventually(async () => assert.deepEqual(await problems(), fake.paused.calls));
     } finally {
@@ -349,7 +370,7 @@ describe('cards', () => {
   it('the refusal of a first attempt at a refund is final', async () => {
     const { path, payment } = await paidBill(100);
     fake.lacks = ['charge_write', 'charge_read'];
-    assert.deepEqual(cases((await api(`${path}/refunds`, { amount: 50 })).invoice), ['refund failed']);
+    assert.deepEqual(cases((await api(`${path}/refunds`, owedAgain(50))).invoice), ['refund failed']);
     fake.refund(payment, 5_000);
     fake.lacks = [];
     assert.deepEqual(amounts(await checked(path)), [100, -50]);
@@ -359,7 +380,7 @@ describe('cards', () => {
     const { path, payment } = await paidBill(100);
     fake.faults['refunds.create'] = [500];
     fake.lacks = ['charge_read'];
-    const [stuck] = (await api(`${path}/refunds`, { amount: 50 })).invoice.card_cases;
+    const [stuck] = (await api(`${path}/refunds`, owedAgain(50))).invoice.card_cases;
     assert.deepEqual([stuck.status, stuck.reason], ['pending', 'status_403']);
     fake.refund(payment, 5_000);
     fake.replies.clear();
@@ -372,7 +393,7 @@ describe('cards', () => {
     const { path } = await paidBill(100);
     fake.faults['refunds.create'] = ['lost'];
     fake.lacks = ['charge_read'];
-    const [{ id: refund }] = (await api(`${path}/refunds`, { amount: 50 })).invoice.card_cases;
+    const [{ id: refund }] = (await api(`${path}/refunds`, owedAgain(50))).invoice.card_cases;
     const giveUp = (force, headers) => api(`${path}/refunds/give_up`, { refund, force }, headers);
     assert.equal((await giveUp(false)).code, 'refund_may_arrive');
     assert.equal((await giveUp(true, await signedIn('clerk'))).status, 403);
@@ -401,7 +422,7 @@ describe('cards', () => {
     await checked(path);
     const { id } = fake.dispute(payment, { status: 'warning_needs_response' });
     assert.deepEqual(await warns(), [false, undefined]);
-    assert.deepEqual(amounts((await api(`${path}/refunds`, { amount: 1 })).invoice), [100, -1]);
+    assert.deepEqual(amounts((await api(`${path}/refunds`, owedAgain(1))).invoice), [100, -1]);
     fake.setDispute(id, 'needs_response');
     assert.deepEqual(await warns(), [true, true]);
     fake.setDispute(id, 'won');
@@ -430,7 +451,7 @@ describe('cards', () => {
     await api(`${path}/payments`, { amount: 30, method: 'card' });
     const payment = fake.pay((await checkout(path)).url);
     await checked(path);
-    await api(`${path}/refunds`, { amount: 5 });
+    await api(`${path}/refunds`, owedAgain(5));
     const { report } = await api(`${saleOf(path)}/report`);
     assert.deepEqual(report.card_channels?.map((one) => [one.channel, one.received, one.net]),
       [['stripe', 70, 65], ['terminal', 30, 30]]);
@@ -507,7 +528,7 @@ describe('cards', () => {
   it('after a change of account, refunds end and guests get new pages', async () => {
     const ofTest = await paidBill(10);
     fake.refundStatus = 'pending';
-    await api(`${ofTest.path}/refunds`, { amount: 10 });
+    await api(`${ofTest.path}/refunds`, owedAgain(10));
     let changeBack;
     await restart(() => { changeBack = fake.changeAccount(LIVE_KEY); });
     try {
@@ -517,9 +538,9 @@ describe('cards', () => {
       const { url } = await checkout(unpaid);
       fake.changeAccount();
       assert.notEqual((await checkout(unpaid)).url ?? url, url);
-      const [refund] = (await api(`${path}/refunds`, { amount: 10 })).invoice.card_cases;
+      const [refund] = (await api(`${path}/refunds`, owedAgain(10))).invoice.card_cases;
       assert.deepEqual([refund.status, refund.reason], ['failed', 'resource_missing']);
-      assert.equal((await api(`${path}/payments`, { amount: -10, method: 'cash' })).status, 200);
+      assert.equal((await api(`${path}/payments`, { ...owedAgain(-10), method: 'cash' })).status, 200);
     } finally {
       changeBack();
     }

@@ -106,9 +106,10 @@ const cardIs = (guest, problem, limit) => eventually(async () => {
   assert.deepEqual([card.problem, consents.at(-1).limit], [problem, limit]);
 }, SLOW_MS);
 
-async function launch(folder) {
+async function launch(folder, settings = {}) {
   const environment = {
     ...fake.env, ADMIN_TOKEN, ACCESS: 'accounts', MAIL_URL: mails.url, RATE_LIMIT_BURST: '100000',
+    ...settings,
   };
   gavel = await GavelProcess.launch({
     environment: folder ? { ...environment, DATA_DIR: folder } : environment,
@@ -117,10 +118,10 @@ async function launch(folder) {
 }
 
 // `meanwhile` gets the data folder, and may return another.
-async function restart(meanwhile) {
+async function restart(meanwhile, settings) {
   const { folder, server } = servers.at(-1);
   await server.end('SIGTERM');
-  await launch(meanwhile(folder) ?? folder);
+  await launch(meanwhile(folder) ?? folder, settings);
 }
 
 function runCommand(DATA_DIR, ...words) {
@@ -516,7 +517,7 @@ describe('saved cards', () => {
     await done('POST', `${sale}/charges`, chargeOf(guest));
     await results(sale, ['succeeded']);
     assert.deepEqual((await get(guest.bill)).invoice.documents.map(({ total }) => total), [100]);
-    await done('POST', `${guest.bill}/refunds`, { amount: 18 });
+    await done('POST', `${guest.bill}/refunds`, { amount: 18, reduce_price: false });
     await eventually(async () => {
       const { total, due } = await get(`${sale}/charges/preview`);
       assert.deepEqual([total, due.map(({ obstacle }) => obstacle)], [0, ['refunded']]);
@@ -530,12 +531,35 @@ describe('saved cards', () => {
     await done('POST', `${guest.bill}/payments`, { amount: -75, method: 'cash', reduce_price: true });
     await done('POST', `${sale}/items/1/orders`, { amount: 200 }, guest);
     assert.deepEqual(await obstacles(sale), [null]);
-    await done('POST', `${guest.bill}/payments`, { amount: -10, method: 'cash' });
+    await done('POST', `${guest.bill}/payments`, { amount: -10, method: 'cash', reduce_price: false });
     const [{ obstacle, amount, part }] = (await get(`${sale}/charges/preview`)).due;
     assert.deepEqual([obstacle, amount, part], ['refunded', 210, 200]);
     await done('PUT', `${sale}/card_consent`, { up_to: 205 }, guest);
     const [above] = (await get(`${sale}/charges/preview`)).due;
     assert.deepEqual([above.obstacle, above.part], ['above_consent', 200]);
+  });
+
+  it('nothing asks for a refund that was made at Stripe until the desk has decided', async () => {
+    const [sale, email] = [await newSale(), 'refunded@example.org'];
+    const guest = await debtor(sale, undefined, await joinByMail(email));
+    await done('POST', `${sale}/charges`, chargeOf(guest));
+    await results(sale, ['succeeded']);
+    assert.equal((await api('POST', `${guest.bill}/refunds`, { amount: 100 })).code, 'needs_reduce_price');
+    fake.refund(taken(guest)[0].id, 10_000);
+    const { invoice } = await done('POST', `${guest.bill}/checkout/check`, {});
+    assert.deepEqual([invoice.undecided_refund, invoice.pay_by_card, invoice.charge_obstacle],
+      [100, undefined, 'refund_undecided']);
+    const { undecided_refund: undecided, unpaid } = await work(sale);
+    assert.deepEqual([undecided, unpaid], [1, undefined]);
+    const remind = async () => (
+      await done('POST', '/settlement/reminders', { accounts: [guest.number] })).reminded;
+    assert.equal(await remind(), 0);
+    assert.equal((await api('POST', `${guest.bill}/checkout`, {}, guest)).code, 'refund_undecided');
+    await done('POST', `${sale}/charges`, chargeOf(guest));
+    await results(sale, ['succeeded', 'refund_undecided']);
+    await done('POST', `${guest.bill}/refunds/decide`, { reduce_price: false });
+    assert.equal(await remind(), 1);
+    await mails.match(email, /Please pay/);
   });
 
   it('the desk charges the agreed part of a bill only when it asks for that', async () => {
@@ -825,5 +849,91 @@ describe('saved cards', () => {
     await assert.rejects(official.paymentIntents.confirm(payment.id, { off_session: true }),
       { type: 'StripeCardError', code: 'authentication_required' });
     checkWithTypesOfStripe(fake, 'saved_card_calls');
+  });
+});
+
+describe('test cards without STRIPE_TEST_SALES', () => {
+  const BY_DEFAULT = { STRIPE_TEST_SALES: '' };
+  const refusal = async (...request) => (await api(...request)).code;
+  let sale;
+  let early; // she has paid 100 with a test card while the server allowed that
+
+  before(async () => {
+    [fake, mails] = [await startFakeStripe(), await MailServer.launch()];
+    await launch();
+    sale = await newSale();
+    early = await debtor(sale);
+    fake.pay((await done('POST', `${early.bill}/checkout`, {}, early)).url);
+    await done('POST', `${early.bill}/checkout/check`, {}, early);
+    const { auction: { id } } = await done('POST', '/auctions',
+      { sale_id: sale.split('/').at(-1), name: 'Jug', starting_bid: 1, seller: 'carl' });
+    const winner = await newGuest({ limit: 100 });
+    await done('POST', `/auctions/${id}/bid`, { amount: 50 }, winner);
+    await done('POST', `/auctions/${id}/close`, {});
+    fake.pay((await done('POST', `${sale}/invoices/${winner.number}/checkout`, {})).url);
+    await done('POST', `${sale}/invoices/${winner.number}/checkout/check`, {});
+    await restart(() => {}, BY_DEFAULT);
+  });
+  after(async () => {
+    for (const { server } of servers.splice(0).reverse()) await server.dispose();
+    await Promise.all([fake.close(), mails.close()]);
+  });
+
+  it('a real sale takes no payment, purchase, consent or charge, and gives no limit', async () => {
+    await eventually(async () => assert.equal((await me(early)).card, undefined));
+    assert.equal(await refusal('POST', `${sale}/items/1/orders`, { amount: 1 }, early), 'over_limit');
+    const guest = await newGuest();
+    const bill = `${sale}/invoices/${guest.number}`;
+    const { invoice } = await done('POST', `${bill}/lines`, { kind: 'charge', amount: 100 });
+    assert.deepEqual([invoice.pay_by_card, (await get(sale)).sale.takes_cards], [undefined, undefined]);
+    for (const request of [
+      ['POST', `${bill}/checkout`, {}, guest], ['POST', `${sale}/purchases`, KEEPING, guest],
+      ['PUT', `${sale}/card_consent`, { up_to: 300 }, guest], ['POST', '/me/card', {}, guest],
+      ['POST', `${sale}/charges`, chargeOf(guest)],
+    ]) assert.equal(await refusal(...request), 'test_key', request[1]);
+  });
+
+  it('a rehearsal takes all of them, and leaves nothing when it is discarded', async () => {
+    const rehearsal = await newSale({ rehearsal: true });
+    assert.equal((await get(rehearsal)).sale.takes_cards, true);
+    assert.equal(await refusal('POST', '/me/card', {}, early), 'test_key', 'it would give a limit');
+    const guest = await debtor(rehearsal);
+    await done('POST', `${rehearsal}/charges`, chargeOf(guest));
+    await results(rehearsal, ['succeeded']);
+    fake.pay((await done('POST', `${rehearsal}/purchases`, KEEPING, guest)).url);
+    await done('POST', '/me/card/check', {}, guest);
+    await done('POST', `${guest.bill}/refunds`, { amount: 20, reduce_price: false });
+    const { url } = await done('POST', `${guest.bill}/checkout`, {}, guest);
+    const { payments } = (await get(guest.bill)).invoice;
+    assert.deepEqual(payments.map(({ amount }) => amount), [100, 40, -20]);
+    await done('DELETE', rehearsal);
+    fake.pay(url);
+    await done('POST', `${early.bill}/checkout/check`, {});
+    assert.deepEqual((await get('/cards')).unassigned, []);
+    await done('POST', `${sale}/invoices/${guest.number}/payments`,
+      { amount: 5, method: 'card', provider_id: payments[0].provider_id });
+  });
+
+  it('with a live key, a test payment is open work until it is undone', async () => {
+    await done('POST', `${early.bill}/refunds`, { amount: 30, reduce_price: true });
+    assert.equal((await work(sale)).test_payment, undefined);
+    assert.equal((await get(`${sale}/statements/carl`)).statement.payable, 50);
+    const key = 'sk_live_only_for_the_fake';
+    await restart(() => { fake.changeAccount(key); }, { ...BY_DEFAULT, STRIPE_SECRET_KEY: key });
+    assert.equal((await work(sale)).test_payment, 2);
+    assert.equal(await refusal('POST', `${sale}/statements/carl/payouts`, { amount: 50, method: 'cash' }),
+      'needs_advance');
+    const gifts = ({ gift_receipts: all }) => all.filter(({ replaced_by: next }) => next === null)
+      .reduce((sum, { gift }) => sum + gift, 0);
+    const { invoice: paid } = await get(early.bill);
+    assert.equal(gifts(paid), 70);
+    const [payment, refund] = paid.payments.map(({ id }) => `${sale}/payments/${id}/undo`);
+    assert.equal(await refusal('POST', payment, {}), 'refunded_since');
+    await done('POST', refund, {});
+    const { invoice } = await done('POST', payment, {});
+    assert.deepEqual([invoice.balance, gifts(invoice), invoice.payments[0].refundable], [100, 0, undefined]);
+    assert.equal((await work(sale)).test_payment, 1);
+    const rehearsal = await newSale({ rehearsal: true });
+    assert.equal(await refusal('POST', `${rehearsal}/purchases`, KEEPING, early), 'rehearsal');
   });
 });

@@ -34,6 +34,9 @@ DELIBERATE = [
         "setting RAFT_JOIN: is missing", "option --add of members: is missing")),
     Deliberate("0.8", "Leftovers of earlier releases",
                r"metric gavel_messages_lost_total at gateway: ", oldest="0.7"),
+    Deliberate("0.8", "Refunds",
+               r"gateway POST /api/sales/ID/invoices/\w+/payments status: was 200, "
+               r"is \{'status': 409, .*'gavel-error': 'needs_reduce_price'", oldest="0.4"),
 
     # A falling price goes back by the time for which the folder was not open.
     Deliberate("0.8", "Outages", r"webhook message auction\.extended: is new: ", after_s=7_200),

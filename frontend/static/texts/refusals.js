@@ -52,6 +52,8 @@ const BY_CODE = {
   card_refused: texts.paying.noCards,
   too_many_checkouts: texts.paying.noCards,
   rehearsal: texts.paying.rehearsal,
+  test_key: texts.paying.noTestCard,
+  refund_undecided: texts.paying.refundChecked,
   nothing_to_pay: texts.paying.nothing,
   card_amount: texts.paying.cardAmount,
   charge_pending: texts.card.pending,

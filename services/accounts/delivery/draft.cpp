@@ -317,7 +317,7 @@ Task<> Draft::read_open_bill(std::uint64_t sale_id) {
         co_await directory_.get(invoice_path(sale_id, holder_.account) + query_for(holder_));
     const json& invoice = answer.at("invoice");
     const std::string delivery = text_member(invoice.value("delivery", json::object()), "state");
-    if (invoice.at("balance") <= 0 || delivery == "needs_postage") co_return;
+    if (!asks_to_pay(invoice) || delivery == "needs_postage") co_return;
     MailedLot& debt = debts_.emplace_back();
     debt.name = text_member(invoice, "sale_name");
     debt.amount = money_of_sum(invoice.at("balance"));
@@ -396,7 +396,7 @@ Task<> Draft::read_card_payment() {
     const std::string path = invoice_path(*sales_.begin(), holder_.account);
     const json answer = co_await directory_.get(path + query_for(holder_));
     const json& invoice = answer.at("invoice");
-    if (kind_ != Notice::Kind::charge_failed || invoice.at("balance") > 0) {
+    if (kind_ != Notice::Kind::charge_failed || asks_to_pay(invoice)) {
         papers_.push_back({{"invoice", invoice},
                            {"amount_units", sum_.units},
                            {"order", std::to_string(*numbers_.begin())}});

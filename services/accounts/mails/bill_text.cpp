@@ -118,6 +118,10 @@ MailText bill_text(const Letterhead& head, const nlohmann::json& invoice,
     return text + row("sum.balance", "balance", MailText::Kind::total_row);
 }
 
+bool asks_to_pay(const nlohmann::json& invoice) {
+    return invoice.at("balance") > 0 && !invoice.contains("undecided_refund");
+}
+
 std::optional<std::string> card_to_charge_in(const nlohmann::json& invoice) {
     const auto card = invoice.find("will_be_charged");
     if (card == invoice.end()) return std::nullopt;

@@ -46,4 +46,7 @@ std::optional<std::string> card_to_charge_in(const nlohmann::json& invoice);
 // the door. Returns `request` for any other bill.
 std::string how_it_is_paid(const Letterhead& head, const PaymentFacts& facts, std::string request);
 
+// True if the invoice has an open balance, and no refund of it awaits the desk's decision.
+bool asks_to_pay(const nlohmann::json& invoice);
+
 }  // namespace gavel::accounts

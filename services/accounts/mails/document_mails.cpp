@@ -57,7 +57,7 @@ MailText invoice_text(const Letterhead& head, const nlohmann::json& invoice) {
     const nlohmann::json& document = invoice.at("documents").back();
     MailText text =
         document_head(head, invoice, document) + '\n' + bill_text(head, invoice, document);
-    if (invoice.at("balance") <= 0) return text;
+    if (!asks_to_pay(invoice)) return text;
     text += own_line(how_it_is_paid(head, {.card = card_to_charge_in(invoice)}, ""));
     text += fact_line(head, "fact.reference", text_member(invoice, "reference"));
     const nlohmann::json payee = document.value("pay_to", nlohmann::json());
@@ -152,7 +152,7 @@ Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& in
     text += enclosure.text;
     const std::string title = document_title(head, invoices.back().at("documents").back());
     MailButton button = invoices_button(head, link_secret);
-    if (invoices.back().at("balance") > 0 && !card_to_charge_in(invoices.back())) {
+    if (asks_to_pay(invoices.back()) && !card_to_charge_in(invoices.back())) {
         button.label = head.say("button.pay");
     }
     // No payment instructions are passed, because an invoice with an open balance already includes

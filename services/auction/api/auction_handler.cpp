@@ -72,7 +72,7 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
     add(guests_handler(submitter_, people_));
     add(seats_handler(submitter_, people_));
     add(door_handler(submitter_, people_));
-    add(open_work_handler(submitter_.house(), people_));
+    add(open_work_handler(submitter_.house(), people_, courier_));
     add(reserves_handler(submitter_.house()));
     add(settlement_handler(submitter_));
     add(transactions_handler(submitter_));

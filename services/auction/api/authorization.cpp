@@ -199,6 +199,7 @@ class Authorization {
         const bool is_own = relation_to(account_named(change.party)) == Relation::self;
         if (!is_own || !change.is_choice()) check(Right::desk, Relation::nobody);
     }
+    void operator()(const DecideRefunds&) const { check(Right::desk, Relation::nobody); }
     void operator()(const RefundCard&) const { check(Right::desk, Relation::nobody); }
     void operator()(AssignPayment& assignment) const {
         check(Right::desk, Relation::nobody);

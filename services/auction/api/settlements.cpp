@@ -7,6 +7,7 @@
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/auction_list.h"
+#include "services/auction/book/billing/invoices/refunds.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/journal/journal.h"
 #include "services/auction/book/persons/next_bidder.h"
@@ -80,6 +81,7 @@ class Page {
         LotShare share;
         std::int64_t collected_us = 0;
         DeliveryState delivery = DeliveryState::none;
+        bool has_undecided_refund = false;
         bool is_taken() const { return share.paid_us != 0 || collected_us != 0; }
     };
     std::optional<Invoiced> invoiced_in_sale(const Auction& auction) {
@@ -90,8 +92,11 @@ class Page {
         if (!invoiced_.contains(auction.id)) {
             const Party& buyer = sale->ledger.party(lot->second.buyer);
             const DeliveryState delivery = delivery_state(*sale, buyer);
+            const bool is_undecided =
+                undecided_refunds(*sale, buyer, live_.book().billing().cards()) > 0;
             for (const auto& [id, share] : lot_shares(*sale, buyer)) {
-                invoiced_[id] = {share, sale->ledger.lots.at(id).collected_us, delivery};
+                invoiced_[id] = {share, sale->ledger.lots.at(id).collected_us, delivery,
+                                 is_undecided};
             }
         }
         return invoiced_[auction.id];
@@ -147,6 +152,7 @@ class Page {
             if (invoiced->delivery != DeliveryState::none) {
                 members.text("delivery", to_string(invoiced->delivery));
             }
+            if (invoiced->has_undecided_refund) members.flag("refund_undecided", true);
             JSONMembers marks(settlement, settlement.empty());
             if (invoiced->share.paid_us != 0) marks.time("paid_at", invoiced->share.paid_us);
             if (invoiced->collected_us != 0) marks.time("collected_at", invoiced->collected_us);
@@ -266,9 +272,9 @@ void append_offers(std::string& offers, const Place& first, const LiveBook& live
 // Free lines are in the shares of their buyer's lots, if the buyer has any.
 std::string debts_without_lots(const AuctionBook& book, const std::optional<std::string>& bidder) {
     std::string debts;
-    const auto add = [&debts](const Sale& sale, const Party& party) {
+    const auto add = [&](const Sale& sale, const Party& party) {
         const Units owed = party.bought.empty() ? balance_of(sale, party) : 0;
-        if (owed <= 0) return;
+        if (owed <= 0 || undecided_refunds(sale, party, book.billing().cards()) > 0) return;
         JSONObject debt(debts);
         debt.text("bidder", party.bidder);
         debt.text("sale_id", std::to_string(sale.id));

@@ -105,6 +105,7 @@ GAVEL_ACTION(VoidOrder,          always,             nullptr,      client,      
 GAVEL_ACTION(IssueInvoices,      always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(RecordPayment,      always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(UndoPayment,        always,             nullptr,      client,      none,      of_sale)
+GAVEL_ACTION(DecideRefunds,      always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(StartCheckout,      always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(RefundCard,         always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(GiveUpRefund,       always,             nullptr,      client,      none,      of_sale)

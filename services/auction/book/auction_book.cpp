@@ -13,6 +13,7 @@
 #include "services/auction/book/billing/invoices/lines.h"
 #include "services/auction/book/billing/invoices/parcels.h"
 #include "services/auction/book/billing/invoices/payments.h"
+#include "services/auction/book/billing/invoices/refunds.h"
 #include "services/auction/book/billing/invoices/undoing.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/billing/orders/confirmations.h"

@@ -537,7 +537,7 @@ using ActionVariant = std::variant<
     CardFact, GiveUpRefund, ChangeGuests, CopyLot, SaveCard, RemoveCard, ConsentToCharges,
     ChargeCards, GiveUpCharges, AssignPayment, ConfirmRestore, AddReceiptKey, ChangeSetup,
     FinishRestore, NoteRequest, ChangeDelivery, SendAnnouncement, ReleaseTickets, ChangeSeats,
-    RecordArrival, UndoPayment, GiveTimeBack, MoveLot>;
+    RecordArrival, UndoPayment, GiveTimeBack, MoveLot, DecideRefunds>;
 
 // Only command.cpp compiles these members, which have a branch for each alternative.
 struct Action : ActionVariant {

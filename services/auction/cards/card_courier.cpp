@@ -269,8 +269,7 @@ void CardCourier::plan() {
         for (const auto& [key, card] : saved.retired) {
             if (!is_waiting()) want(std::string(retired_prefix) + key, 0);
         }
-        has_test_cards_ =
-            settings().is_live() && (has_test_cards_ || !was_owner_) && saved.has_test_cards();
+        has_test_cards_ = (has_test_cards_ || !was_owner_) && must_retire_test_cards();
         if (has_test_cards_) want(live_job, 0);
         want_card_checks();
         want(changes_job, last_us);

@@ -13,6 +13,7 @@
 
 #include "common/runtime/task.h"
 #include "services/auction/attachments/people.h"
+#include "services/auction/book/sale/card_mode.h"
 #include "services/auction/cards/call_budget.h"
 #include "services/auction/cards/card_status.h"
 #include "services/auction/cards/stripe.h"
@@ -34,6 +35,7 @@ class CardCourier {
     // Calls that are under way finish with the previous settings.
     void set_settings(StripeSettings settings);
     bool is_on() const { return !settings().secret_key.empty(); }
+    CardModes modes() const;
     // Empty unless this node owns the log.
     CardStatus status() const;
     // The steady time until which a request that begins now may wait for Stripe.
@@ -119,6 +121,9 @@ class CardCourier {
     Work work_on_retired(const std::string& key, const RetiredCard& card) const;
     Work work_on_saved(AccountNumber account) const;
     // True if the checkout is stopped, or is for an order whose buyer is suspended or deleted.
+    bool must_retire_test_cards() const;
+    // A test card would pay in a sale that accepts none. Null is a sale that is gone.
+    bool is_misplaced_test(const Sale* sale) const;
     bool is_withdrawn(const Checkout& checkout) const;
     void note_served_buyers();
     // True if the checkout must stay as it is at Stripe, because the house waits.
@@ -161,7 +166,7 @@ class CardCourier {
     bool awaits_budget_ = false;
     TimerId budget_timer_;
     bool was_owner_ = false;       // at the last plan()
-    bool has_test_cards_ = false;  // with a live key; checked when this node becomes the owner
+    bool has_test_cards_ = false;  // that must go; checked when this node becomes the owner
     std::int64_t open_pages_ = 0;
     // The buyers for whom the staff have begun a checkout during the wait, at the last plan().
     std::set<std::pair<SaleId, std::string>> served_buyers_;

@@ -6,6 +6,7 @@
 #include "common/logging/logging.h"
 #include "services/auction/attachments/submit_task.h"
 #include "services/auction/book/billing/cards/charges.h"
+#include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/cards/card_courier.h"
 #include "services/contract/input.h"
@@ -56,12 +57,39 @@ void log_call(const StripeCall& call) {
 
 }  // namespace
 
+CardModes CardCourier::modes() const {
+    if (!is_on()) return {};
+    if (settings().is_live()) return {.of_sales = CardMode::live};
+    const auto test_if = [](bool accepts) { return accepts ? CardMode::test : CardMode::off; };
+    return {test_if(settings().has_test_sales),
+            test_if(house_.rules_version() >= Command::rules_of_0_8)};
+}
+
+bool CardCourier::is_misplaced_test(const Sale* sale) const {
+    return sale != nullptr && !sale->details.is_rehearsal && modes().of_sales == CardMode::off;
+}
+
+// A test card can have a consent in a real sale, and so give a limit there, if it was saved before
+// format 36 or with STRIPE_TEST_SALES.
+bool CardCourier::must_retire_test_cards() const {
+    const AccountTable& accounts = book().accounts();
+    if (settings().is_live()) return accounts.cards().has_test_cards();
+    for (const auto& [id, sale] : book().sales().all()) {
+        if (!is_misplaced_test(&sale)) continue;
+        for (const auto& [holder, consent] : sale.card_consents) {
+            if (agreed_units(sale, accounts, holder) == 0) continue;
+            if (!accounts.cards().by_account.at(holder).is_live) return true;
+        }
+    }
+    return false;
+}
+
 CardCourier::Work CardCourier::work_on_checkout(const std::string& key,
                                                 const Checkout& checkout) const {
     const StartCheckout& start = checkout.start;
     const Sale* const sale = book().sales().find(start.sale_id);
     bool is_outdated = !checkout.is_offered() || is_withdrawn(checkout) ||
-                       start.is_live != settings().is_live() ||
+                       start.is_live != settings().is_live() || is_misplaced_test(sale) ||
                        (sale == nullptr && checkout.purpose != Checkout::Purpose::saving);
     if (!is_outdated && checkout.purpose == Checkout::Purpose::bill) {
         const Party& buyer = sale->ledger.party(PartyId::of(start.party));
@@ -129,7 +157,7 @@ CardCourier::Work CardCourier::work_on_charge(const std::string& key, const Chec
         state.obstacle = charge_reason::amount_changed;
     } else if (saved == nullptr ||
                (saved->key == charge.card && saved->state >= CardState::deleted) ||
-               start.is_live != settings().is_live()) {
+               start.is_live != settings().is_live() || is_misplaced_test(sale)) {
         state.obstacle = charge_reason::no_card;
     } else if (has_open_page(*sale, start.party) && !mutated("charges_leave_pages_open")) {
         return {};

@@ -14,6 +14,7 @@ struct StripeSettings {
     std::string webhook_secret = {};  // "": webhook messages are refused
     WebURL url = {};
     std::string public_url = {};  // of the dashboard, to which guests return
+    bool has_test_sales = false;  // all sales accept test cards, and not only rehearsals
     // Blocks. The simulator replaces it.
     std::function<WebResponse(const WebRequest&, const std::stop_token&)> call =
         std::bind_front(&TrustedClient::call, std::make_shared<TrustedClient>());

@@ -119,7 +119,8 @@ std::optional<Outcome> refusal_without_limit(const T& action, const AuctionBook&
                 : refusal_of_order(
                       *sale, action,
                       {*caller, book.accounts(), book.billing().cards(),
-                       book.public_clock().at(std::max(book.time_us(), command.time_us))});
+                       book.public_clock().at(std::max(book.time_us(), command.time_us)),
+                       book.rules_version()});
         if (!code) return std::nullopt;
         refused.code = *code;
         refused.sale_id = action.sale_id;

@@ -214,7 +214,7 @@ void write_progress(SaleWriter& out, const char*) {
 }
 
 void write_admission(SaleWriter& out, const char*) {
-    if (out.view.takes_cards && !out.sale.details.is_rehearsal) out.flag("takes_cards", true);
+    if (out.view.cards.in(out.sale) != CardMode::off) out.flag("takes_cards", true);
     out.flag("has_paddles", out.sale.guests.has_paddles());
 }
 

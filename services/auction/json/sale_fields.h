@@ -5,6 +5,7 @@
 #include <string>
 
 #include "services/auction/book/command.h"
+#include "services/auction/book/sale/card_mode.h"
 #include "services/auction/book/tables/sale_table.h"
 
 // A sale in requests and responses, driven by a single list of its fields. The functions `read_…`
@@ -27,7 +28,7 @@ struct SaleView {
     const AuctionBook& book;
     SaleExtent extent = SaleExtent::whole;
     bool is_for_staff = false;
-    bool takes_cards = false;  // the house is set up for saved cards
+    CardModes cards = {};
     std::int64_t unix_us = 0;  // the present time
     // A copy of the sale, if its ledger was read from the archive.
     const Sale* with_ledger = nullptr;

@@ -243,6 +243,7 @@ struct SettlementAPI::Debts {
         for (const json& lot : row.at("lots")) {
             const bool is_paid = lot.value("settlement", json::object()).contains("paid_at");
             if (is_paid && lot.value("owed", 0.0) == 0) continue;  // it may bear other lines
+            if (lot.contains("refund_undecided")) continue;
             if (lot.contains("rehearsal") || text_member(lot, "delivery") == "needs_postage")
                 continue;
             add_debtor(text_member(row, "bidder"));

@@ -109,7 +109,8 @@ test('a card is charged only a part of its bill', async (t) => {
   const [ann, bob] = [await debtor('Ann', 100, 395), await debtor('Bob', 200, 395)];
   const cai = await debtor('Cai', 500, 40);
   for (const amount of [40, -40]) {
-    await room.api('POST', `invoices/${cai.number}/payments`, { amount, method: 'cash' });
+    await room.api('POST', `invoices/${cai.number}/payments`,
+      { amount, method: 'cash', reduce_price: false });
   }
   await give(cai, 70);
   const otto = await room.visit('Otto', 'operator',

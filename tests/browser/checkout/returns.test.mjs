@@ -293,7 +293,7 @@ testOnce('the form offers a consignor neither a value nor the hammer', { timeout
   assert.deepEqual(room.problems, []);
 });
 
-testOnce('a consignor’s statement warns of a lot that was refunded', { timeout }, async (t) => {
+testOnce('a payout for a refunded lot is an advance, which a void makes a debt', { timeout }, async (t) => {
   const room = await GalaRoom.open(t, browser, 'en-GB');
   const [ann, sam] = [await room.seat('Ann Lee', '71'), await room.seat('Sam Roe', '72')];
   const lot = await sellLot(room, ann, 500, { seller: `#${sam.number}` });
@@ -309,6 +309,47 @@ testOnce('a consignor’s statement warns of a lot that was refunded', { timeout
   await otto.go('#/operators/report');
   await otto.go(statement);
   await otto.shows('.party-panel', warning);
+  const payOut = room.texts.checkout.payOut({ amount: room.money(500), method: 'cash' });
+  await otto.press(payOut);
+  await otto.shows('dialog', warning, room.texts.checkout.asAdvance({ amount: room.money(0) }));
+  await otto.inspect('advance');
+  await otto.confirm(payOut);
+  await otto.shows('.bill-balance', room.texts.checkout.nothingDue);
+  await room.operator.request('POST', `/api/auctions/${lot}/corrections`,
+    { kind: 'void_result', reason: 'other' });
+  for (const page of ['overview', 'consignors']) {
+    await otto.go(`#/operators/sales/${room.sale.id}/${page}`);
+    await otto.shows('main', '1 consignor owes €500');
+  }
+  await expectCount(otto.page.getByText('1 of 1 consignor is paid'), 0);
+  assert.deepEqual(room.problems, []);
+});
+
+testOnce('a provider’s refund asks the desk, and not the guest', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { texts, sale } = room;
+  const ann = await room.visit('Ann', 'bidder', '#/', 500);
+  const { accounts } = await room.operator.request('GET', '/api/accounts');
+  const bill = `invoices/${accounts.find(({ name }) => name === 'Ann').number}`;
+  await room.api('POST', `${bill}/lines`, { kind: 'charge', amount: 500 });
+  for (const [amount, id] of [[500, 'paid'], [-100, 'returned']]) {
+    await room.api('POST', `${bill}/payments`, { amount, method: 'card', provider_id: id });
+  }
+  await ann.go('#/mine/purchases');
+  await ann.shows('.own-paper', texts.paying.refundChecked);
+  await expectCount(ann.page.getByText(texts.mine.toPaySoFar), 0);
+  await ann.inspect('refund-checked');
+  const otto = await room.visit('Otto', 'operator', `#/operators/sales/${sale.id}/overview`);
+  await otto.shows('.open-work', '1 refund needs a decision');
+  await otto.follow(texts.work.decide);
+  await otto.press(texts.checkout.decideRefund);
+  await otto.press(texts.account.save, otto.dialog);
+  await otto.shows('dialog', room.money(100), texts.checkout.reducesWanted);
+  await otto.inspect('undecided-refund');
+  await otto.part('[name="reduces"]').selectOption('yes');
+  await otto.confirm(texts.account.save);
+  await otto.shows('.bill-balance', texts.invoice.settled);
+  assert.equal((await room.api('GET', bill)).invoice.total, 400);
   assert.deepEqual(room.problems, []);
 });
 

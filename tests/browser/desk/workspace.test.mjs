@@ -190,7 +190,8 @@ test('the report begins with its result, and lists each clerk’s payments', OPT
   const room = await openGala(t);
   const cleo = await room.operator.invite('=Cleo', null, 'clerk');
   const pay = (clerk, guest, amount, method) => clerk.request('POST',
-    `/api/sales/${room.sale.id}/invoices/${guest.number}/payments`, { amount, method });
+    `/api/sales/${room.sale.id}/invoices/${guest.number}/payments`,
+    { amount, method, reduce_price: false });
   await pay(cleo, room.ann, 180, 'cash');
   await pay(cleo, room.ann, -180, 'cash');
   await pay(room.operator, room.ann, 180, 'cheque');

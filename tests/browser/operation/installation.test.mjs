@@ -109,7 +109,7 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   const wifi = await owned(Wifi.create(HOME));
   const [mails, stripe] = [await owned(MailServer.launch()), await owned(startFakeStripe())];
   const launch = (backup) => owned(
-    GavelProcess.launch({ environment: { STRIPE_URL: stripe.url }, backup }),
+    GavelProcess.launch({ environment: { STRIPE_URL: stripe.url, STRIPE_TEST_SALES: '1' }, backup }),
     (one) => one.dispose());
   const gavel = await launch();
   const { port } = new URL(gavel.dashboardUrl);

@@ -77,7 +77,8 @@ test('a new server finishes the sale of a lost one', async (t) => {
   }
   const [stripe, mails] = [await startFakeStripe(), await MailServer.launch()];
   const room = await GalaRoom.open(t, browser(), 'en-GB',
-    { STRIPE_URL: stripe.url, SSL_CERT_FILE: storage.certificate }, { movableClock: true })
+    { STRIPE_URL: stripe.url, STRIPE_TEST_SALES: '1', SSL_CERT_FILE: storage.certificate },
+    { movableClock: true })
     .finally(() => t.after(() => Promise.all([storage, stripe, mails].map((one) => one.close()))));
   const { server, operator } = room;
   const path = `/api/sales/${room.sale.id}`;

@@ -123,6 +123,7 @@ class FakeStripe {
     this.url = `http://127.0.0.1:${this.#server.address().port}`;
     this.env = {
       STRIPE_URL: this.url, STRIPE_SECRET_KEY: this.key, STRIPE_WEBHOOK_SECRET: 'whsec_of_the_fake',
+      STRIPE_TEST_SALES: '1',
     };
     return this;
   }

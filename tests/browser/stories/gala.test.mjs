@@ -230,7 +230,7 @@ async function repairCards(room, { ann, otto, stripe }) {
   await otto.shows('.card-status', words.working, words.testPassed);
 
   stripe.refundStatus = 'pending';
-  await room.api('POST', `invoices/${ann.number}/refunds`, { amount: 10 });
+  await room.api('POST', `invoices/${ann.number}/refunds`, { amount: 10, reduce_price: false });
   await otto.go(`#/operators/checkout?sale=${room.sale.id}&party=%23${ann.number}`);
   await otto.chooseMore(words.giveUp({ amount: sum }));
   await otto.inspect('give-up');

@@ -271,6 +271,7 @@ class Rehearsal {
         if (key.ends_with("/charges/give_up")) return with(nothing, 409);  // without force
         if (key.ends_with("/checkout")) return with(nothing, 409);         // cards are off
         if (key.ends_with("/refunds")) return with({{"amount", 5}}, 409);
+        if (key.ends_with("/refunds/decide")) return with({{"reduce_price", true}}, 409);
         if (key.ends_with("/give_up")) return with({{"refund", "re_1"}}, 409);  // without force
         if (key == "PATCH /api/setup" || key == "POST /api/setup/test" ||
             key == "GET /api/setup/backup") {

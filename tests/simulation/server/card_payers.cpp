@@ -42,6 +42,10 @@ void CardPayers::act() {
     const std::int64_t choice = known_invoice_.empty() ? 0 : queue.random(10);
     if (choice == 9) return report_transfer(known_invoice_);
     if (choice >= 7) return refund(known_invoice_, choice == 7);
+    if (choice == 6) {  // Stripe may have made a refund by itself
+        return writer_.write("POST", known_invoice_ + "/refunds/decide",
+                             {{"reduce_price", queue.happens(0.5)}});
+    }
     if (choice >= 3) return open_page(known_invoice_);
     const std::string& id = sales[static_cast<std::size_t>(queue.random(std::ssize(sales)))];
     const std::string invoice = "/sales/" + id + "/invoices/p" + std::to_string(queue.random(2));

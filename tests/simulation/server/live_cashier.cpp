@@ -75,7 +75,8 @@ void LiveCashier::serve(const json& invoice) {
     }
     switch (queue.random(8)) {
         case 0:
-            return writer_.write("POST", path + "/payments", {{"amount", -2}, {"method", "cash"}});
+            return writer_.write("POST", path + "/payments",
+                                 {{"amount", -2}, {"method", "cash"}, {"reduce_price", false}});
         case 1:
             return writer_.write("POST", path + "/lines", {{"kind", "discount"}, {"amount", 1}});
         case 2: return writer_.write("POST", path + "/gift_receipt/replace", json::object());

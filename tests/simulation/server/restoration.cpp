@@ -86,7 +86,8 @@ class Restoration {
             node.lose_power();
             node.start_later(0);
         });
-        write("POST", invoice + "/payments", {{"amount", -20}, {"method", "cash"}});
+        write("POST", invoice + "/payments",
+              {{"amount", -20}, {"method", "cash"}, {"reduce_price", false}});
         const json refunded = body_of(node_, {"GET", invoice}).at("invoice");
         if (refunded.at("paid") != 30) world_.report(Check::payments_are_kept, json_text(refunded));
         seats_.check_archived();

@@ -46,6 +46,7 @@ void count_command(Statistics& statistics, const auction::Command& command) {
     if (std::holds_alternative<auction::QueueMessages>(action)) ++counts["QueueMessages"];
     if (std::holds_alternative<auction::RequireAccounts>(action)) ++counts["RequireAccounts"];
     if (std::holds_alternative<auction::UndoPayment>(action)) ++counts["UndoPayment"];
+    if (std::holds_alternative<auction::DecideRefunds>(action)) ++counts["DecideRefunds"];
     if (std::holds_alternative<auction::RecallLedger>(action)) ++counts["RecallLedger"];
 }
 

@@ -595,6 +595,15 @@ class Walk(SystemTest):
         post("checkout/check", {})
         post("refunds", {"amount": 2, "reduce_price": True})
         post("refunds/give_up", {"refund": "re_0"}, 409)
+        lot = self.ask("POST", "/api/auctions", {"sale_id": sale["id"], "name": "Jam",
+                                                 "starting_bid": 1}).json["auction"]["id"]
+        self.ask("POST", f"/api/sales/{sale['id']}/open", {})
+        self.ask("POST", f"/api/auctions/{lot}/bid", {"bidder": guest.name, "amount": 2})
+        self.ask("POST", f"/api/auctions/{lot}/close", {})
+        post("payments", {"amount": -1, "method": "card", "provider_id": "re_of_the_desk"})
+        self.walk("GET", "/api/sales/{sale_id}/open_work", 200, sale_id=sale["id"])
+        self.walk("GET", "/api/settlement", 200)
+        post("refunds/decide", {"reduce_price": True})
         self.walk("GET", "/api/sales/{sale_id}/card_payments", 200, sale_id=sale["id"])
         for name in "payments", "report":
             self.walk("GET", "/api/sales/{sale_id}/" + name, 200, sale_id=sale["id"])

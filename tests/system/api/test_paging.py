@@ -123,7 +123,8 @@ class EveryList(PagingTest):
             self.order(seat, guest)
             self.sold(self.gala, guest, 20, lot_number=number, reserve=5,
                       seller=guests[guests.index(guest) - 1].name)
-            self.ask("POST", invoice_path(self.gala, guest) + "/refunds", {"amount": 1})
+            self.ask("POST", invoice_path(self.gala, guest) + "/refunds",
+                     {"amount": 1, "reduce_price": False})
             self.ask("POST", "/links", {}, 201)
             with_token(gavel, ann)
             sign_in(gavel, self.ask("POST", "/me/device_link", {}, 201, ann.headers)["link"])

@@ -57,7 +57,8 @@ class Evening:
         self.mails.set_rules(password=PASSWORD)
         self.stripe = self.enterContext(fake_stripe())
         self.seen = []  # all responses
-        self.start_house({**DEFAULTS, "STRIPE_URL": self.stripe["STRIPE_URL"]})
+        self.start_house({**DEFAULTS, "STRIPE_URL": self.stripe["STRIPE_URL"],
+                          "STRIPE_TEST_SALES": "1"})
         self.set_up()
         self.open_the_sale()
         self.buy_tickets()

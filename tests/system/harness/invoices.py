@@ -62,7 +62,10 @@ class InvoicesTest(SystemTest):
         return self.ask("POST", path + "/issue", {})["invoice"]
 
     def pay(self, path: str, amount: float, method: str = "cash") -> dict:
-        return self.ask("POST", path + "/payments", {"amount": amount, "method": method})["invoice"]
+        """A negative amount is a refund that the buyer owes again."""
+        decision = {"reduce_price": False} if amount < 0 else {}
+        body = {"amount": amount, "method": method, **decision}
+        return self.ask("POST", path + "/payments", body)["invoice"]
 
     def papers(self, sale: str) -> list[dict]:
         """All invoices, all statements, and the report."""

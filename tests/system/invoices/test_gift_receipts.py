@@ -82,7 +82,7 @@ class Receipts(ReceiptsTest):
         correction = self.mailed(2)[1]
         self.assertRegex(correction, r"Gift receipt G2, Gala, .*\nReplaces: Gift receipt G1 of ")
         self.assertIn("Your gift: £100.00", correction)
-        self.refund(self.anns, 100)
+        self.refund(self.anns, 100, reduce_price=False)
         self.assertRegex(self.mailed(3)[2], r"(?s)Replaces: Gift receipt G2.*certifies no gift")
 
     def test_a_receipt_with_an_item_without_a_value_is_mailed(self) -> None:

@@ -99,6 +99,7 @@ class Documents(InvoicesTest):
                           (-124, "Leds", [3]), (124, "Leeds", [3])])
 
     def test_a_statement_with_tax_gets_a_number_of_its_own_series_at_the_payout(self) -> None:
+        self.pay(self.anns, 124)
         paid = self.ask("POST", self.cys + "/payouts", {"amount": 85.6, "method": "cash"})
         [first] = paid["statement"]["documents"]
         self.assert_has(first, number="S1", hammer=100, commission=12, total=85.6,

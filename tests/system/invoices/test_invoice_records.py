@@ -39,7 +39,7 @@ class RecordsTest(InvoicesTest):
         self.correct(second, "void_result")
         self.issue(self.anns)
         self.ask("POST", statement_path(self.gala, self.consignor) + "/payouts",
-                 {"amount": 97.6, "method": "transfer"})
+                 {"amount": 97.6, "method": "transfer", "advance": True})
         self.ask("POST", f"/sales/{self.gala}/close")
 
 

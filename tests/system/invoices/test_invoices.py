@@ -286,10 +286,11 @@ class Desk(OneHouseTest):
         self.sold(self.gala, self.ann, 100, seller=self.bob.name)
         for path, body in ((self.anns + "/lines", {"kind": "charge", "amount": 6}),
                            (self.anns + "/payments", {"amount": 130, "method": "card"}),
-                           (self.anns + "/payments", {"amount": -5, "method": "card"}),
+                           (self.anns + "/payments", {"amount": -5, "method": "card",
+                                                      "reduce_price": False}),
                            (f"/sales/{self.gala}/invoices/issue", {}),
                            (statement_path(self.gala, self.bob) + "/payouts",
-                            {"amount": 5, "method": "cash"})):
+                            {"amount": 5, "method": "cash", "advance": True})):
             key = {**OPERATOR, "Idempotency-Key": f"{path} {body}"}
             self.assertEqual(self.ask("POST", path, body, 200, key),
                              self.ask("POST", path, body, 200, key))
@@ -357,7 +358,7 @@ class Privacy(OneHouseTest):
                 ("POST", anns + "/issue", {}, desk),
                 ("POST", sale + "/invoices/issue", {}, desk),
                 ("PATCH", own, {"commission": []}, [operator]),
-                ("POST", own + "/payouts", payment, [operator])):
+                ("POST", own + "/payouts", {**payment, "advance": True}, [operator])):
             with self.subTest(method=method, path=path, body=body):
                 self.ask(method, path, body, 401, {})
                 for person in (self.ann, self.bob, consignor, auditor, clerk, operator):

@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
-"""Refunds and discounts that name a line, discounts for the whole bill, and the report."""
+"""Refunds and discounts that name a line, discounts for the whole bill, the decisions that
+refunds and payouts need, and the report."""
 
 from __future__ import annotations
 
 from harness.accounts import ACCOUNTS, people
-from harness.invoices import ItemsTest, invoice_path
+from harness.invoices import ItemsTest, invoice_path, statement_path
 from harness.program import main
 
 
@@ -67,12 +68,70 @@ class LineRefunds(ItemsTest):
         self.refund(self.anns, -10, 400, line=1)
         self.discount(400, line=1, tax_percent=7)
         self.discount(400, kind="shipping", amount=5, line=1)
-        self.discount(400)
+        for without_amount in {}, {"line": 1}, {"auction_id": lot}:
+            self.discount(400, **without_amount)
         for named in {"line": 7}, {"auction_id": "7"}, {"auction_id": lot, "premium": True}:
-            self.discount(404, **named)
+            self.discount(404, amount=1, **named)
         self.assert_has(self.refund(self.anns, 61, 409, auction_id=lot), code="above_line")
         self.assert_has(self.discount(409, line=1, quantity=3), code="above_quantity")
         self.assertEqual(self.invoice(self.anns), before)
+
+    def test_a_refund_beyond_a_credit_must_say_whether_it_is_owed_again(self) -> None:
+        self.sold(self.gala, self.ann, 500)
+        self.ask("POST", self.anns + "/payments", {"amount": 630, "method": "cash", "credit": True})
+        self.assert_has(self.refund(self.anns, 31, 409), code="needs_reduce_price")
+        self.assert_has(self.refund(self.anns, 30)["invoice"], total=600, balance=0)
+        self.assert_has(self.refund(self.anns, 60, reduce_price=True)["invoice"], balance=0)
+        self.assert_has(self.refund(self.anns, 100, reduce_price=False)["invoice"], balance=100,
+                        undecided_refund=None)
+
+    def test_a_providers_refund_is_recorded_and_waits_for_a_decision(self) -> None:
+        def work() -> dict:
+            entries = self.ask("GET", f"/sales/{self.gala}/open_work")["open_work"]
+            return {one["kind"]: one["amount"] for one in entries if "amount" in one}
+
+        def decide(status: int = 200, **body: bool) -> dict:
+            return self.ask("POST", self.anns + "/refunds/decide", body, status)
+
+        self.sold(self.gala, self.ann, 500)
+        self.ask("POST", self.anns + "/payments", {"amount": 650, "method": "card", "credit": True})
+        self.assert_has(self.refund(self.anns, 50, provider_id="of a credit")["invoice"],
+                        undecided_refund=None)
+        self.sold(self.gala, self.ann, 200)
+        self.assert_has(self.refund(self.anns, 120, provider_id="first")["invoice"], balance=360,
+                        undecided_refund=120)
+        self.assertEqual(work(), {"undecided_refund": 120, "unpaid": 240})
+        decide(400)
+        self.ask("POST", self.anns + "/refunds/decide", {"reduce_price": True}, 403,
+                 self.ann.headers)
+        self.gavel.restart()
+        self.assert_has(decide(reduce_price=True)["invoice"], balance=240, undecided_refund=None)
+        self.assert_has(decide(409, reduce_price=True), code="no_undecided_refund")
+        self.refund(self.anns, 12, provider_id="second")
+        self.assert_has(self.discount(amount=10)["invoice"], balance=240, undecided_refund=None)
+        self.refund(self.anns, 30, provider_id="third")
+        self.assert_has(decide(reduce_price=False)["invoice"], balance=270, undecided_refund=None)
+        self.assertEqual(work(), {"unpaid": 270})
+
+    def test_a_payout_for_an_unpaid_or_refunded_lot_needs_advance(self) -> None:
+        def pay_out(amount: float, status: int = 200, **fields: bool) -> dict:
+            return self.ask("POST", carls + "/payouts",
+                            {"amount": amount, "method": "cash", **fields}, status)
+
+        bob, carl = people(self.gavel, 2)
+        sale = self.sale(fees={"commission": [{"percent": 10}]})
+        carls, anns = statement_path(sale, carl), invoice_path(sale, self.ann)
+        returned = self.sold(sale, self.ann, 500, seller=carl.name)
+        self.sold(sale, bob, 100, seller=carl.name)
+        self.assert_has(pay_out(1, 409), code="needs_advance")
+        self.pay(anns, 500)
+        self.pay(invoice_path(sale, bob), 100)
+        self.assert_has(self.ask("GET", carls)["statement"], balance=540, payable=540)
+        self.refund(anns, 500, auction_id=returned)
+        self.assert_has(pay_out(90.01, 409), code="needs_advance")
+        self.assert_has(pay_out(90)["statement"], balance=450, payable=0)
+        self.assert_has(pay_out(450, 409), code="needs_advance")
+        self.assert_has(pay_out(450, advance=True)["statement"], balance=0)
 
     def test_the_report_names_the_buyer_of_each_lot(self) -> None:
         self.ask("PATCH", f"/accounts/{self.ann.number}", {"name": "Ann", "paddle": "A7"})

@@ -144,7 +144,8 @@ class CashBoxes(GalaTest):
         for buyer, amount, method in ((self.ann, 100, "cash"), (self.ann, -100, "cash"),
                                       (self.ann, 100, "card"), (self.bob, 20, "cash")):
             self.ask("POST", invoice_path(self.gala, buyer) + "/payments",
-                     {"amount": amount, "method": method}, 200, self.clerk.headers)
+                     {"amount": amount, "method": method, "reduce_price": False}, 200,
+                     self.clerk.headers)
         self.pay(invoice_path(self.gala, self.bob), 10)
         self.ask("POST", statement_path(self.gala, self.cy) + "/payouts",
                  {"amount": 25, "method": "cash"})

@@ -116,7 +116,7 @@ class Merging(InvoicesTest, MachinesTest):
         self.ask("POST", old + "/payments", {"amount": -30, "method": "cash", "line": 1})
         self.assertEqual(self.invoice(kept)["lines"][-1]["reduces"], {"line": 2})
         self.assert_has(self.ask("DELETE", old + "/lines/2")["invoice"], account=3, total=110)
-        self.ask("POST", old + "/lines", {"kind": "discount", "line": 2}, 404)
+        self.ask("POST", old + "/lines", {"kind": "discount", "line": 2, "amount": 1}, 404)
         self.ask("DELETE", old + "/lines/4", status=404)
 
     def test_the_winner_is_not_her_own_next_bidder(self) -> None:

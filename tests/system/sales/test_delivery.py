@@ -60,6 +60,13 @@ class Desk(DeliveryTest, RestoreTest):
         self.ask("POST", self.delivery + "/parcels", {})
         self.assertEqual(self.work(), [])
 
+    def test_a_corrected_postage_keeps_its_tax_rate(self) -> None:
+        self.choose_delivery(self.ann)
+        for postage, percent in (({"amount": 5, "tax_percent": 19}, 19), ({"amount": 6}, 19),
+                                 ({"amount": 6, "tax_percent": 0}, 0)):
+            invoice = self.ask("PUT", self.delivery + "/postage", postage)["invoice"]
+            self.assert_has(invoice["delivery"], tax_percent=percent)
+
     def test_bad_input_and_an_outdated_postage_change_nothing(self) -> None:
         self.choose_delivery(self.ann)
         seen = self.gavel.call("GET", "/api" + self.bill, None, OPERATOR).headers["etag"]

@@ -122,6 +122,14 @@ class OpenWork(GalaTest):
                  {"amount": 80, "method": "cash"})
         self.assertEqual(self.entries(), [])
 
+    def test_a_consignor_owes_the_payout_of_a_voided_lot(self):
+        lot = self.sold(self.gala, self.ann, 160, seller=self.bob.name)
+        self.pay(invoice_path(self.gala, self.ann), 160)
+        self.ask("POST", statement_path(self.gala, self.bob) + "/payouts",
+                 {"amount": 136, "method": "cash"})
+        self.correct(lot, "void_result")
+        self.assertEqual(self.work(self.bob), {"owing_consignor": (1, 136)})
+
     def test_every_bill_of_a_large_sale_counts_once(self):
         appeal = self.item()
         for card in cards(self.gavel, 260):

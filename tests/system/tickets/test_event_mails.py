@@ -241,7 +241,7 @@ class EventMails(ItemsTest, MachinesTest):
         self.order(self.ticket, ann)
         bill = invoice_path(self.gala, ann)
         self.pay(bill, 55)
-        self.refund(bill, 55)
+        self.refund(bill, 55, reduce_price=False)
         self.ask("POST", bill + "/payments", {"amount": 55, "method": "cash", "undo": True})
         self.ask("DELETE", self.ticket + "/orders/1")
         self.announce()

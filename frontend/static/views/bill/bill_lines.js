@@ -59,10 +59,10 @@ export function chargeLines(invoice, { store }, actionsOf) {
  * @param {Paper} paper
  * @param {Model} model
  * @param {(entry: Api.Payment) => HTMLElement | ''} undoButton It is for the desk's mistakes, so it
- *   is not offered for a payment made through a provider.
+ *   is not offered for real money that a provider has moved.
  */
 export function paymentLines(paper, model, undoButton) {
   const rows = paymentRows(paper, model);
   return (paper.payouts ?? paper.payments).map((entry, i) => row(`payment-${i}`, rows[i],
-    entry.undo || entry.undone || entry.provider_id ? [] : [undoButton(entry)]));
+    entry.undo || entry.undone || (entry.provider_id && !entry.test) ? [] : [undoButton(entry)]));
 }

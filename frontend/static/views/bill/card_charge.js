@@ -29,6 +29,7 @@ const REASONS = {
   authentication_required: texts.charging.needsGuest, expired_card: texts.charging.expired,
   postage_pending: texts.parcels.needsPostage, delivery_unchosen: texts.parcels.needsChoice,
   card_unknown: texts.charging.unknownCard, card_unusable: texts.charging.unusableCard,
+  refund_undecided: texts.charging.refundUndecided,
 };
 
 /**

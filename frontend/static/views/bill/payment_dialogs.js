@@ -30,14 +30,18 @@ const UNDO_REFUSALS = {
   over_limit: texts.checkout.boughtAgain,
 };
 
+/** No answer is preselected: "yes" forgives a debt, and "no" leads to payment reminders. */
+function reductionQuestion() {
+  return new Field(texts.checkout.reduces, select('reduces', {
+    '': '', yes: texts.checkout.reducesYes, no: texts.checkout.reducesNo,
+  }));
+}
+
 /** What a refund does to the price. */
 class ReductionFields {
   #paper;
   #line;
-  // No answer is preselected: "yes" forgives a debt, and "no" leads to payment reminders.
-  #reduces = new Field(texts.checkout.reduces, select('reduces', {
-    '': '', yes: texts.checkout.reducesYes, no: texts.checkout.reducesNo,
-  }));
+  #reduces = reductionQuestion();
 
   /**
    * @param {Paper} paper
@@ -62,7 +66,7 @@ class ReductionFields {
     const { value } = this.#reduces;
     const isUnclear = value === '' && amount > creditOf(this.#paper);
     if (!this.#reduces.showProblem(isUnclear ? texts.checkout.reducesWanted : null)) return null;
-    return value === 'yes' ? { reduce_price: true } : {};
+    return value === '' ? {} : { reduce_price: value === 'yes' };
   }
 }
 
@@ -122,6 +126,31 @@ export function askForCardRefund({ paper, path, tag }) {
       // The panel's notes show a refund that is pending or has failed.
       return made?.status === 'succeeded' ? caseWords(made, currency) : '';
     },
+  });
+}
+
+/**
+ * Says that a refund awaits the desk's decision, with the button that asks for it.
+ * @param {import('./party_panel.js').PartyPanel<Invoice>} panel
+ * @param {Invoice} invoice
+ */
+export function undecidedRefundNote(panel, { undecided_refund: sum, currency }) {
+  if (sum === undefined) return [];
+  return [element('span', {}, texts.checkout.undecidedRefund({ amount: moneyOf(sum, currency) }),
+    ' ', panel.dialogButton(texts.checkout.decideRefund, 'decide-refund', askAboutRefund))];
+}
+
+/** @param {import('./party_panel.js').State<Invoice>} state */
+function askAboutRefund({ paper, path, tag }) {
+  const reduces = reductionQuestion();
+  const amount = moneyOf(paper.undecided_refund ?? 0, paper.currency);
+  return askAndSend({
+    title: texts.checkout.decideRefund, action: texts.account.save,
+    content: [partyWords(paper), texts.checkout.undecidedRefund({ amount }), reduces.root],
+    read: () => (reduces.showProblem(reduces.value === '' ? texts.checkout.reducesWanted : null)
+      ? { reduce_price: reduces.value === 'yes' } : null),
+    send: (decision, onRetry) => (
+      changePaper('POST', `${path}/refunds/decide`, decision, onRetry, tag)),
   });
 }
 

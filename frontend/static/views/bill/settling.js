@@ -64,9 +64,13 @@ export async function settle(panel, state, entry, isJoint) {
     const charge = kind.charge?.(paper);
     if (charge) record(charge.send);
   } else if (choice === 'part') {
-    if (!await isMeant(paper, kind.doubts(paper), action)) return;
+    const isAdvance = paper.balance > 0 && amount > (paper.payable ?? amount);
+    const risk = isAdvance
+      ? [texts.checkout.asAdvance({ amount: moneyOf(paper.payable ?? 0, paper.currency) })] : [];
+    if (!await isMeant(paper, [...kind.doubts(paper), ...risk], action)) return;
     const payment = {
       amount: Math.sign(paper.balance) * amount, method, received_on: day, collected,
+      advance: isAdvance || undefined,
     };
     record((onRetry) => pay(state, payment, onRetry));
   } else if (choice === 'donation') {

@@ -22,7 +22,7 @@ import { isFree, unitsLeft } from '../bill/reduced_line.js';
 import { buyerNotes } from '../bill/party_notes.js';
 import { PartyPage } from './party_page.js';
 import {
-  askForCardRefund, askForDeposit, askForRefund, refundablePayments,
+  askForCardRefund, askForDeposit, askForRefund, refundablePayments, undecidedRefundNote,
 } from '../bill/payment_dialogs.js';
 import { OfferList } from './offers.js';
 import { OpenBills } from './open_bills.js';
@@ -61,8 +61,8 @@ export class BuyersPage extends PartyPage {
       none: texts.checkout.noBuyers, issueAll: texts.checkout.issueAll, mayPay: () => true,
       progress: texts.checkout.progress, methods: ['cash', 'card', 'transfer', 'cheque', 'other'],
       options: [collects, prints], filters: FILTERS,
-      notes: (invoice) => (
-        [...parcelNote(this.panel, invoice, this.#invoices), ...buyerNotes(invoice)]),
+      notes: (invoice) => [...undecidedRefundNote(this.panel, invoice),
+        ...parcelNote(this.panel, invoice, this.#invoices), ...buyerNotes(invoice)],
       describe: (invoices) => this.#describe(/** @type {Api.Invoice[]} */ (invoices)),
       doubts: (invoice) => (invoice.balance < 0 && refundablePayments(invoice).length > 0
         ? [texts.paying.recordsOnly] : []),

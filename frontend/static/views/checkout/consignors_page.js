@@ -25,7 +25,7 @@ export class ConsignorsPage extends PartyPage {
       page: 'consignors', list: 'statements', title: texts.checkout.consignors,
       party: texts.checkout.consignor, none: texts.checkout.noConsignors,
       issueAll: texts.checkout.issueStatements, mayPay: () => model.identity.isOperator,
-      progress: texts.checkout.progressOfPayouts,
+      progress: texts.checkout.progressOfPayouts, overpaid: texts.work.owingConsignors,
       methods: ['cash', 'transfer', 'cheque', 'card', 'other'],
       options: [prints], pages, notes: consignorNotes, doubts: payoutDoubts,
       filters: { pay: [texts.checkout.toPayOut, ({ balance }) => balance !== 0] },

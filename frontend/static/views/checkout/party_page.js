@@ -34,6 +34,8 @@ import { askIfMeant, confirmedGuests } from '../guest_fields/guest_field.js';
  * @property {string} none the words for an empty list
  * @property {string} issueAll the words of that button
  * @property {(values: {paid: string, all: number, amount: string}) => string} progress
+ * @property {(values: {count: number, amount: string}) => string} [overpaid] for the parties with
+ *   a negative balance, who then do not count as paid
  * @property {Record<string, [string, (party: Party) => boolean]>} filters of the list, without
  *   the one for all parties. The list begins with `pay`, unless it would be empty.
  * @property {(parties: Party[]) => (party: Party) => Remark} [describe] is called for each drawing
@@ -183,7 +185,7 @@ export class PartyPage {
   }
 
   drawList() {
-    const { title, party, none, progress } = this.#kind;
+    const { title, party, none } = this.#kind;
     const all = this.#parties ?? [];
     const filtered = this.#filter.apply(all);
     const isSearching = this.#search.value !== '';
@@ -205,21 +207,31 @@ export class PartyPage {
         shown: formatWhole(rows.length), all: formatWhole(found.length),
       });
     }
-    const open = all.filter(({ balance }) => balance > 0);
     this.#progress.hidden = all.length === 0;
     this.#filter.root.hidden = all.length === 0 || isSearching;
     this.#more.hidden = this.panel.shown === null;
     this.#files.hidden = all.length === 0 || !this.panel.isClosed;
-    setText(this.#progress, all.length === 0 ? '' : progress({
-      paid: formatWhole(all.length - open.length), all: all.length,
-      amount: formatMoneyBriefly(open.reduce((sum, one) => amountLess(sum, -one.balance), 0),
-        all[0].currency),
-    }));
+    setText(this.#progress, all.length === 0 ? '' : this.#progressWords(all));
     this.list.hidden = this.panel.shown !== null && !isSearching;
     this.list.classList.toggle('is-searching', isSearching);
     replaceKeepingFocus(this.#rows,
       rows.length === 0 ? '' : billTable(title, [party, texts.invoice.balance], rows),
       element('p', { className: 'empty', textContent: note }));
+  }
+
+  /** @param {Party[]} all not empty */
+  #progressWords(all) {
+    const { progress, overpaid } = this.#kind;
+    const sumOf = (/** @type {Party[]} */ parties) => formatMoneyBriefly(
+      parties.reduce((sum, one) => amountLess(sum, -Math.abs(one.balance)), 0), all[0].currency);
+    const open = all.filter(({ balance }) => balance > 0);
+    const owing = overpaid ? all.filter(({ balance }) => balance < 0) : [];
+    const paid = formatWhole(all.length - open.length - owing.length);
+    return [
+      (open.length > 0 || owing.length < all.length)
+        && progress({ paid, all: all.length, amount: sumOf(open) }),
+      owing.length > 0 && overpaid?.({ count: owing.length, amount: sumOf(owing) }),
+    ].filter(Boolean).join(' · ');
   }
 
   async #wanted() {

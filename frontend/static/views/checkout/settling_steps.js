@@ -60,6 +60,9 @@ export function stepFor(invoice, card, charge, { chargesAgreedParts, hasMail, no
     ].filter(Boolean).join(' ');
     return { ...step, action: 'charge', amount, plan };
   }
+  if (invoice.undecided_refund !== undefined) {
+    return { ...step, action: 'wait', problem: texts.charging.refundUndecided };
+  }
   if (delivery?.state === 'needs_postage' || isRefunded) return { ...step, action: 'wait' };
   if (!hasMail || !overview?.has_email) return { ...step, action: 'unreachable' };
   const issues = getsInvoice(invoice);

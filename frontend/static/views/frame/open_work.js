@@ -127,6 +127,7 @@ export class OpenWorkList {
     /** @type {(page: string, parameters?: Record<string, string | null>) => string | null} */
     const inSale = (page, parameters) => (isAtDesk ? saleHash(sale.id, page, parameters) : null);
     const bills = (/** @type {string} */ show) => inSale('checkout', { show });
+    const firstBill = inSale('checkout', { party: work.first_buyer ?? null });
     const credits = isAtDesk ? hashOf(['operators', 'credits']) : null;
     /** @type {(words: string, action: string, href: string | null, detail?: string) => Row[]} */
     const row = (words, action, href, detail = sum) => [{ words, action, href, detail }];
@@ -168,12 +169,19 @@ export class OpenWorkList {
         return row(texts.work.pendingCharges({ count }), texts.work.check, inSale('checkout'));
       case 'failed_charge':
         return row(texts.work.failedCharges({ count }), texts.work.correct, inSale('checkout'));
+      case 'test_payment':
+        return row(texts.work.testPayments({ count }), texts.work.correct, firstBill);
+      case 'undecided_refund':
+        return row(texts.work.undecidedRefunds({ count }), texts.work.decide, firstBill);
       case 'unpaid':
         return row(texts.work.unpaid({ count }), texts.staff.takePayments, inSale('checkout'));
       case 'uncollected':
         return row(texts.work.uncollected({ count }), texts.work.handOver, bills('collect'));
       case 'unpaid_consignor':
         return row(texts.work.unpaidConsignors({ count }), texts.work.payOut, inSale('consignors'));
+      case 'owing_consignor':
+        return row(texts.work.owingConsignors({ count, amount: sum }), texts.work.check,
+          inSale('consignors'), '');
       case 'credit':
         return row(texts.work.credits({ count }), texts.work.refund, credits);
       case 'card_case':

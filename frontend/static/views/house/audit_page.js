@@ -63,6 +63,7 @@ const ACTIONS = [
   [/^POST \/api\/sales\/(\d+)\/.*\/checkout\/check$/, texts.operators.didCheckCard],
   [/^POST \/api\/sales\/(\d+)\/.*\/refunds$/, texts.operators.didRefundCard],
   [/^POST \/api\/sales\/(\d+)\/.*\/refunds\/give_up$/, texts.operators.didGiveUpRefund],
+  [/^POST \/api\/sales\/(\d+)\/.*\/refunds\/decide$/, texts.operators.didDecideRefund],
   [/^POST \/api\/sales\/(\d+)\/charges$/, texts.charging.didCharge],
   [/^POST \/api\/sales\/(\d+)\/charges\/give_up$/, texts.charging.didGiveUp],
   [/^PUT \/api\/sales\/(\d+)\/card_consent$/, texts.charging.didConsent],

@@ -51,9 +51,9 @@ export class BillReminder {
 
   /** @param {Invoice[]} invoices */
   #show(invoices) {
-    const due = invoices.filter(({ balance, rehearsal, sale_id: id, delivery }) => (
+    const due = invoices.filter(({ balance, rehearsal, sale_id: id, delivery, ...invoice }) => (
       balance > 0 && !rehearsal && this.#model.sales.find(id)?.state === 'CLOSED'
-      && delivery?.state !== 'needs_postage'));
+      && delivery?.state !== 'needs_postage' && invoice.undecided_refund === undefined));
     this.#root.replaceChildren(...due.map((invoice) => element('a', { href: BILL_PAGE },
       element('span', {
         className: 'data',

@@ -159,18 +159,20 @@ export class OwnPapers {
     const { payment, opening_hours: hours } = model.house.profile;
     if (invoice.needs_issue) titles.push(texts.invoice.preliminary);
     const sale = model.sales.find(invoice.sale_id);
-    const isDue = balance > 0;
+    const isChecked = invoice.undecided_refund !== undefined;
+    const isDue = balance > 0 && !isChecked;
     const mayPay = isDue && !isIncomplete(invoice);
     const toPay = mayPay && sale?.state === 'CLOSED' ? texts.mine.toPay : texts.mine.toPaySoFar;
+    const notDue = isChecked ? '' : balanceWords(balance, currency, texts.settlement.allPaid);
     const paysUnfolded = mayPay && !invoice.pay_by_card;
     return {
       key: `invoice-${invoice.sale_id}-${invoice.bidder}`,
       heading: isDue ? `${toPay} · ${saleWords(invoice)}` : saleWords(invoice),
-      balance: isDue ? formatMoneyBriefly(balance, currency)
-        : balanceWords(balance, currency, texts.settlement.allPaid),
+      balance: isDue ? formatMoneyBriefly(balance, currency) : notDue,
       isDue,
       shown: [
         ...textBlock(pendingRefundWords(invoice)),
+        ...textBlock(isChecked ? texts.paying.refundChecked : ''),
         ...textBlock(mayPay ? chargeWords(invoice) : ''),
         ...textBlock(isDue && invoice.card_page_open ? texts.card.paymentUnknown : ''),
         ...ownDelivery(invoice, () => this.refresh()),

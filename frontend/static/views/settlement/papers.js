@@ -50,7 +50,7 @@ export function invoicePages(invoice, model) {
  * @param {Model} model
  */
 export function invoicePage(invoice, issued, model) {
-  const isOpen = invoice.balance > 0 && !invoice.rehearsal;
+  const isOpen = invoice.balance > 0 && !invoice.rehearsal && !invoice.undecided_refund;
   const named = issued === null ? model.house.profile : issued.pay_to;
   const payee = isOpen ? named : null;
   return letter(model, {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "services/auction/book/auction_book.h"
+#include "services/auction/book/billing/invoices/refunds.h"
 #include "services/auction/cards/stripe_amounts.h"
 
 namespace gavel::auction {
@@ -45,27 +46,17 @@ void add_sale_and_buyer(SaleObject& out, const Sale& sale, const Party& buyer,
     out.text_or_null("name", text_member(context.person_behind(buyer), "name"));
 }
 
-// True for a dispute that was lost in a currency other than the sale's, and that the desk has not
-// recorded yet.
-bool awaits_desk(const CardCase& one, const CardTable& cards) {
-    return one.currency && one.status == CardCase::Status::done && !cards.payments.contains(one.id);
-}
-
 }  // namespace
-
-bool needs_attention(const CardCase& one, const CardTable& cards) {
-    return one.status == CardCase::Status::open || awaits_desk(one, cards);
-}
 
 void add_card_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
                     const InvoiceContext& context) {
     const CardTable& cards = context.book().billing().cards();
-    if (context.card_mode() != CardMode::off && !sale.details.is_rehearsal &&
+    if (context.card_mode(sale) != CardMode::off && undecided_refunds(sale, buyer, cards) == 0 &&
         !cards.has_mismatch(sale.id, context.book().accounts().person(buyer.bidder)) &&
         !buyer.has_pending_charge() &&
         StripeAmounts(sale.details.currency).can_charge(balance_of(sale, buyer))) {
         invoice.flag("pay_by_card", true);
-        if (context.card_mode() == CardMode::test) invoice.flag("card_test_mode", true);
+        if (context.card_mode(sale) == CardMode::test) invoice.flag("card_test_mode", true);
     }
     if (std::any_of(cards.checkouts.begin(), cards.checkouts.end(), [&](const auto& entry) {
             return entry.second.is_page_of_bill(sale.id, buyer.bidder) && !entry.second.is_unknown;
@@ -78,18 +69,6 @@ void add_card_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
             own.push_back(&one);
     }
     if (!own.empty()) invoice.list("card_cases", own, add_card_case);
-}
-
-bool is_disputed(const Sale& sale, AuctionId lot, const InvoiceContext& context) {
-    if (!context.is_known()) return false;
-    const CardTable& cards = context.book().billing().cards();
-    const std::vector<CardCase>& cases = cards.cases_of(sale.id);
-    return std::any_of(cases.begin(), cases.end(), [&](const CardCase& one) {
-        if (one.kind != CardCase::Kind::dispute || one.is_inquiry) return false;
-        if (!needs_attention(one, cards)) return false;
-        const std::string payer = payer_of(sale, one.party, context.book().accounts());
-        return PartyId::of(payer) == sale.ledger.lots.at(lot).buyer;
-    });
 }
 
 std::string credits_json(const InvoiceContext& context, std::int64_t since_us, ListPage& page) {
@@ -106,7 +85,7 @@ std::string credits_json(const InvoiceContext& context, std::int64_t since_us, L
             }
         }
         for (const CardCase& one : cards.cases_of(id)) {
-            if (needs_attention(one, cards) || one.changed_us >= since_us) {
+            if (cards.needs_attention(one) || one.changed_us >= since_us) {
                 cases.emplace_back(&sale, &one);
             }
         }

@@ -13,15 +13,8 @@ namespace gavel::auction {
 void add_card_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
                     const InvoiceContext& context);
 
-// True if a dispute that still needs attention may take back what the lot's buyer has paid. False
-// unless context.is_known().
-bool is_disputed(const Sale& sale, AuctionId lot, const InvoiceContext& context);
-
 // The negative balances of all sales, and the cases that are open or have changed since this Unix
 // time. A ledger with such a balance is never in the archive.
 std::string credits_json(const InvoiceContext& context, std::int64_t since_us, ListPage& page);
-
-// The case is pending, or the desk must still do something about it.
-bool needs_attention(const CardCase& one, const CardTable& cards);
 
 }  // namespace gavel::auction

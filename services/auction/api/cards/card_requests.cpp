@@ -10,6 +10,7 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/invoices/reduced_line.h"
 #include "services/auction/api/object_response.h"
+#include "services/auction/book/billing/invoices/refunds.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/cards/stripe_amounts.h"
 #include "services/auction/cards/stripe_signature.h"
@@ -70,6 +71,39 @@ void require_cards(const CardCourier& courier) {
                     "this house does not accept cards: STRIPE_SECRET_KEY is not set");
 }
 
+HTTPError test_cards_refused() {
+    return {{409, "test_key"},
+            "only a rehearsal accepts test cards: enter a live key of Stripe, or set "
+            "STRIPE_TEST_SALES=1 on a staging server"};
+}
+
+void require_cards_in(const CardCourier& courier, const Sale* sale) {
+    require_cards(courier);
+    if (sale == nullptr || courier.modes().in(*sale) != CardMode::off) return;
+    if (!sale->details.is_rehearsal) throw test_cards_refused();
+    throw HTTPError({409, "rehearsal"}, "a rehearsal accepts only test cards");
+}
+
+void require_place_for_card(const CardCourier& courier, const AuctionBook& book,
+                            AccountNumber account) {
+    if (courier.modes().of_sales != CardMode::off) return;
+    const SavedCard* const card = book.accounts().cards().find(account);
+    bool is_real_bidder = card != nullptr && card->is_live;
+    bool has_rehearsal = false;
+    for (const auto& [id, sale] : book.sales().all()) {
+        if (courier.modes().in(sale) == CardMode::test) {
+            has_rehearsal = true;
+        } else if (sale.card_consents.contains(account)) {
+            is_real_bidder = true;
+        }
+    }
+    if (!has_rehearsal) throw test_cards_refused();
+    if (!is_real_bidder) return;
+    throw HTTPError({409, "test_key"},
+                    "this account has a real card or a consent in a real sale, so it cannot save a "
+                    "test card: rehearse with another account");
+}
+
 CardMode CardRequests::mode() const {
     if (!courier_.is_on()) return CardMode::off;
     return courier_.settings().is_live() ? CardMode::live : CardMode::test;
@@ -78,9 +112,14 @@ CardMode CardRequests::mode() const {
 std::int64_t CardRequests::chargeable_balance(const StartCheckout& start) const {
     const Sale* const sale = book().sales().find(start.sale_id);
     if (sale == nullptr) throw HTTPError(404, no_sale_message);
-    if (sale->details.is_rehearsal)
-        throw HTTPError({409, "rehearsal"}, "a rehearsal charges no card");
-    const Units balance = balance_of(*sale, sale->ledger.party(PartyId::of(start.party)));
+    require_cards_in(courier_, sale);
+    const Party& buyer = sale->ledger.party(PartyId::of(start.party));
+    if (undecided_refunds(*sale, buyer, book().billing().cards()) > 0) {
+        throw HTTPError(
+            {409, "refund_undecided"},
+            "the desk must first decide whether a refund on this invoice is owed again");
+    }
+    const Units balance = balance_of(*sale, buyer);
     if (balance <= 0) throw HTTPError({409, "nothing_to_pay"}, "the invoice has no open balance");
     if (!StripeAmounts(sale->details.currency).can_charge(balance)) throw unfit_for_cards();
     return static_cast<std::int64_t>(balance);
@@ -186,9 +225,14 @@ RefundCard CardRequests::read_refund(const JSONRequest& request, const Sale& sal
     if (currency.can_express(amount) && !StripeAmounts(currency).can_express(amount.units)) {
         throw unfit_for_cards();
     }
-    return {sale.id,       party,
-            amount.units,  payment ? payment->text(limits::max_provider_id_bytes) : "",
-            reduces_price, reduced};
+    return {sale.id,
+            party,
+            amount.units,
+            payment ? payment->text(limits::max_provider_id_bytes) : "",
+            reduces_price,
+            reduced,
+            is_refund_undecided(fields, reduced) &&
+                submitter_.house().rules_version() >= Command::rules_of_0_8};
 }
 
 GiveUpRefund CardRequests::read_give_up(const JSONRequest& request, SaleId sale,

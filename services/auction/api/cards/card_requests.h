@@ -15,6 +15,14 @@ namespace gavel::auction {
 
 // Throws HTTPError if no Stripe key is configured.
 void require_cards(const CardCourier& courier);
+// Also throws if the sale does not accept the cards of that key. The book refuses a null sale.
+void require_cards_in(const CardCourier& courier, const Sale* sale);
+// The error for a test card where only a real one is accepted.
+HTTPError test_cards_refused();
+// Throws if a test card that the account saves would replace a real one, or give a limit in a real
+// sale, or if the house has no rehearsal for it.
+void require_place_for_card(const CardCourier& courier, const AuctionBook& book,
+                            AccountNumber account);
 // A 503 that the gateway passes on without trying another node.
 Response stripe_timeout_response();
 
@@ -38,7 +46,9 @@ class CardRequests {
     CardRequests(Submitter& submitter, CardCourier& courier)
         : submitter_(submitter), courier_(courier) {}
 
+    // That of the key, whichever sales accept its cards.
     CardMode mode() const;
+    const CardCourier& courier() const { return courier_; }
 
     // The URL to which the guest returns from a card page, from the request's `return_to`. Throws
     // if no Stripe key is configured.

@@ -149,6 +149,14 @@ class CardsHandler : public JSONRequestHandler {
         if (assignment.payment.size() > limits::max_provider_id_bytes) {
             throw bad_request("the id of the payment is too long");
         }
+        const AuctionBook& book = house_.live().book();
+        const FoundMoney* const payment = book.billing().cards().found_with(assignment.payment);
+        const Sale* const target = book.sales().find(*sale);
+        if (payment != nullptr && !payment->is_live && target != nullptr &&
+            !target->details.is_rehearsal && !courier_.settings().has_test_sales) {
+            active_staff_in(request);
+            throw test_cards_refused();
+        }
         const auto render = [this](const Outcome& outcome) {
             const bool is_accepted = outcome.code == OutcomeCode::accepted;
             return is_accepted ? found() : answer_for(outcome, nullptr, 200, true);

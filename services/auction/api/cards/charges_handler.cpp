@@ -62,7 +62,7 @@ class ChargeList {
     struct Query {
         bool is_preview = false;
         std::uint64_t batch = 0;  // 0: all
-        CardMode mode = CardMode::off;
+        CardModes modes = {};
         ListPage page = {};
         bool names_batch = false;
     };
@@ -123,8 +123,10 @@ class ChargeList {
         return buyer.has_invoice() ? balance_of(sale, buyer) : 0;
     }
     const SavedCard* card_to_charge(const Sale& sale, const Party& buyer) const {
-        if (sale.details.is_rehearsal) return nullptr;
-        return book_->accounts().cards().find(account_named(buyer.bidder));
+        const SavedCard* const card = book_->accounts().cards().find(account_named(buyer.bidder));
+        const bool is_refused =
+            query_.modes.in(sale) == CardMode::off && query_.modes.of_rehearsals == CardMode::test;
+        return shows_saved_card(sale, card) && !is_refused ? card : nullptr;
     }
 
     // Appends a row that identifies the buyer, and calls `fill` to add its other members.
@@ -165,7 +167,7 @@ class ChargeList {
             ++without_card_;
             return;
         }
-        const std::string obstacle = obstacle_in_batch(sale, buyer, *book_, query_.mode);
+        const std::string obstacle = obstacle_in_batch(sale, buyer, *book_, query_.modes.in(sale));
         if (obstacle.empty()) sum_ += balance;
         if (!query_.page.contains(row_key(last_))) return;
         add_row(out, sale, buyer, [&](SaleObject& row, const json& person) {
@@ -173,7 +175,8 @@ class ChargeList {
             add_saved_card(row, "card", book_->accounts(), number, person);
             row.units("card_consent", agreed_units(sale, book_->accounts(), number));
             row.text_or_null("obstacle", obstacle);
-            if (const Units part = part_in_batch(sale, buyer, *book_, query_.mode, obstacle)) {
+            if (const Units part =
+                    part_in_batch(sale, buyer, *book_, query_.modes.in(sale), obstacle)) {
                 row.units("part", part);
             }
             if (const CardCharge* const last = last_charge(buyer);
@@ -248,7 +251,7 @@ class ChargesHandler : public JSONRequestHandler {
         }
         const std::uint64_t batch = request.query_number("batch", any_index).value_or(0);
         const SaleId id = sale_named(request);
-        return answer(id, {IsPreview, batch, cards_.mode(), ListPage(request)});
+        return answer(id, {IsPreview, batch, courier_.modes(), ListPage(request)});
     }
 
     Task<Response> answer(SaleId id, ChargeList::Query query) {
@@ -262,7 +265,7 @@ class ChargesHandler : public JSONRequestHandler {
     Task<Response> charge(JSONRequest request) {
         const ChargeCards wanted{sale_named(request), read_charges(request.object()),
                                  cards_.mode() == CardMode::live};
-        require_cards(courier_);
+        require_cards_in(courier_, book().sales().find(wanted.sale_id));
         const std::int64_t deadline_us = courier_.deadline();
         const Submitter::Submitted logged =
             co_await submitter_.submit_for_outcome(request, wanted, render_accepted(202));

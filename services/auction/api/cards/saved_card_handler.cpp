@@ -60,6 +60,7 @@ class SavedCardHandler : public JSONRequestHandler {
         const CallingAccount caller = account_in(request);
         const SaveCard wish{caller.number, cards_.return_url(request),
                             cards_.mode() == CardMode::live, caller.credential};
+        require_place_for_card(courier_, book(), caller.number);
         // Anybody can create an account and send this request, so it is refused before it reaches
         // the log. Otherwise refused requests could fill the log.
         const std::int64_t now_us = book().public_clock().at(house_.clock().now_us());
@@ -115,7 +116,7 @@ class SavedCardHandler : public JSONRequestHandler {
         const ConsentToCharges wish{parse_id(request.path_parameter("sale_id")).value_or(0),
                                     caller.number, read_units_or_zero(fields.at("up_to")),
                                     caller.credential, caller.is_proved};
-        if (wish.units != 0) require_cards(courier_);
+        if (wish.units != 0) require_cards_in(courier_, book().sales().find(wish.sale_id));
         const auto render = [this, caller](const Outcome& outcome) {
             const bool is_accepted = outcome.code == OutcomeCode::accepted;
             return is_accepted ? own_card(caller) : answer_for(outcome, nullptr, 200, true);

@@ -4,6 +4,7 @@
 
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/billing/cards/charges.h"
+#include "services/auction/book/billing/invoices/refunds.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
@@ -90,6 +91,7 @@ std::string with_earlier_trouble(const Sale& sale, const Party& buyer, const Sav
         }
     }
     if (card.state == CardState::unknown && obstacle.empty()) return charge_reason::card_unknown;
+    if (obstacle == charge_reason::refund_undecided) return "refunded";
     if (obstacle.empty() && reopened_by_refunds(sale, buyer) > 0) return "refunded";
     return obstacle;
 }
@@ -134,6 +136,10 @@ void add_saved_card(JSONMembers& members, const char* name, const AccountTable& 
     if (saved->state != CardState::usable) {
         card.text("problem", states.at(static_cast<std::size_t>(saved->state)));
     }
+}
+
+bool shows_saved_card(const Sale& sale, const SavedCard* card) {
+    return card != nullptr && !(sale.details.is_rehearsal && card->is_live);
 }
 
 void add_own_card(JSONMembers& members, const AuctionBook& book, const CallingAccount& caller,
@@ -183,9 +189,9 @@ void add_coming_charge(JSONMembers& members, const Sale& sale, const Party& buye
                        const InvoiceContext& context) {
     const AccountTable& accounts = context.book().accounts();
     const AccountNumber number = account_named(buyer.bidder);
-    if (accounts.cards().find(number) == nullptr || sale.details.is_rehearsal ||
-        context.card_mode() == CardMode::off || balance_of(sale, buyer) <= 0 ||
-        !obstacle_in_batch(sale, buyer, context.book(), context.card_mode()).empty()) {
+    if (accounts.cards().find(number) == nullptr || context.card_mode(sale) == CardMode::off ||
+        balance_of(sale, buyer) <= 0 ||
+        !obstacle_in_batch(sale, buyer, context.book(), context.card_mode(sale)).empty()) {
         return;
     }
     add_saved_card(members, "will_be_charged", accounts, number, context.person_behind(buyer));
@@ -196,21 +202,21 @@ void add_charge_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
     if (!buyer.charges.empty()) invoice.list("charges", buyer.charges, add_charge);
     const AccountTable& accounts = context.book().accounts();
     const AccountNumber number = account_named(buyer.bidder);
-    if (accounts.cards().find(number) == nullptr || sale.details.is_rehearsal) return;
+    if (!shows_saved_card(sale, accounts.cards().find(number))) return;
     add_saved_card(invoice, "saved_card", accounts, number, person);
     // The copy of a sale that holds an archived ledger has no consents.
     const Sale& in_book = *context.book().sales().find(sale.id);
     if (const std::int64_t agreed = agreed_units(in_book, accounts, number)) {
         invoice.units("card_consent", agreed);
     }
-    if (context.card_mode() == CardMode::off || balance_of(sale, buyer) <= 0) return;
+    if (context.card_mode(sale) == CardMode::off || balance_of(sale, buyer) <= 0) return;
     add_coming_charge(invoice, sale, buyer, context);
     const char* const charger = has_lines_of_desk(buyer) ? "operator" : "desk";
-    const std::string obstacle = obstacle_to_amount(sale, buyer, context.book(),
-                                                    context.card_mode(), balance_of(sale, buyer));
+    const std::string obstacle = obstacle_to_amount(
+        sale, buyer, context.book(), context.card_mode(sale), balance_of(sale, buyer));
     if (obstacle.empty()) return invoice.text("charge_by", charger);
     invoice.text("charge_obstacle", obstacle);
-    if (const Units part = agreed_part(sale, buyer, context.book(), context.card_mode())) {
+    if (const Units part = agreed_part(sale, buyer, context.book(), context.card_mode(sale))) {
         SaleObject agreed(invoice.begin("agreed_part"), sale);
         agreed.units("amount", part);
         agreed.text("charge_by", charger);

@@ -30,6 +30,8 @@ std::optional<KeepCard> read_keep_card(const Fields& purchase, const CallingAcco
 // The member `name` with the brand, last digits and expiry; nothing if the account has no card.
 void add_saved_card(JSONMembers& members, const char* name, const AccountTable& accounts,
                     AccountNumber account, const nlohmann::json& person);
+// False without a card, and for a real card in a rehearsal.
+bool shows_saved_card(const Sale& sale, const SavedCard* card);
 
 // The caller's own `card`, `card_consents` and `held_order`, each if it has one.
 void add_own_card(JSONMembers& members, const AuctionBook& book, const CallingAccount& caller,

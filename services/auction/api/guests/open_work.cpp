@@ -6,11 +6,11 @@
 #include <utility>
 #include <vector>
 
-#include "services/auction/api/cards/card_json.h"
 #include "services/auction/api/invoices/parcel_addresses.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/billing/cards/charges.h"
+#include "services/auction/book/billing/invoices/refunds.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/persons/next_bidder.h"
 #include "services/auction/book/rules_engine.h"
@@ -66,23 +66,39 @@ void add_offer_entry(std::string& out, const AuctionBook& book, const Sale& sale
 
 }  // namespace
 
-bool OpenWork::read_more_parties(const Sale& sale) {
+bool OpenWork::read_more_parties(const Sale& sale, const CardTable& cards) {
     const auto& parties = sale.ledger.parties;
     if (only_ != 0) {
-        read_party(sale, sale.ledger.party({only_}));
+        read_party(sale, sale.ledger.party({only_}), cards);
         return false;
     }
     auto next = parties.upper_bound(last_read_);
     for (std::size_t count = 0; next != parties.end() && count < parties_in_step; ++next, ++count) {
-        read_party(sale, next->second);
+        read_party(sale, next->second, cards);
         last_read_ = next->first;
     }
     return next != parties.end();
 }
 
-void OpenWork::read_party(const Sale& sale, const Party& party) {
+void OpenWork::read_test_payments(const Party& party, const CardTable& cards) {
+    Units paid = 0;
+    for (const Payment& entry : party.payments) {
+        if (entry.stands() && cards.is_test(entry.provider_id)) paid += entry.units;
+    }
+    if (paid == 0) return;
+    if (test_payments_.count == 0) first_tester_ = party.bidder;
+    test_payments_.add(paid);
+}
+
+void OpenWork::read_party(const Sale& sale, const Party& party, const CardTable& cards) {
     const Units balance = party.has_invoice() ? balance_of(sale, party) : 0;
-    if (balance > 0) unpaid_.add(balance);
+    const Units undecided = undecided_refunds(sale, party, cards);
+    if (undecided > 0) {
+        if (undecided_refunds_.count == 0) first_undecided_ = party.bidder;
+        undecided_refunds_.add(undecided);
+    }
+    if (balance > undecided) unpaid_.add(balance - undecided);
+    if (has_live_key_ && !sale.details.is_rehearsal) read_test_payments(party, cards);
     const CardCharge* const charge = last_charge(party);
     if (charge != nullptr && charge->is_undecided()) pending_charges_.add(charge->units);
     if (charge != nullptr && charge->status == CardCharge::Status::failed && balance > 0) {
@@ -107,6 +123,7 @@ void OpenWork::read_party(const Sale& sale, const Party& party) {
     if (!party.has_statement()) return;
     const Units due = proceeds_of(sale, party).total() - sum_of(party.payouts);
     if (due > 0) unpaid_consignors_.add(due);
+    if (due < 0) owing_consignors_.add(-due);
 }
 
 bool OpenWork::concerns(const AccountTable& accounts, const std::string& bidder) const {
@@ -213,7 +230,7 @@ void OpenWork::add_card_cases(std::string& out, const AuctionBook& book, const S
         const bool is_owed = one.kind == CardCase::Kind::refund &&
                              one.status == CardCase::Status::failed && !one.is_given_up &&
                              balance_of(sale, sale.ledger.party(PartyId::of(payer))) < 0;
-        if ((is_owed || needs_attention(one, cards)) && concerns(book.accounts(), payer)) ++count;
+        if ((is_owed || cards.needs_attention(one)) && concerns(book.accounts(), payer)) ++count;
     }
     if (count == 0) return;
     SaleObject entry(out, sale);
@@ -224,8 +241,8 @@ void OpenWork::add_card_cases(std::string& out, const AuctionBook& book, const S
 OpenWork::Sum OpenWork::found_payments(const AuctionBook& book, const Sale& sale) const {
     const CardTable& cards = book.billing().cards();
     Sum sum;
-    if (sale.details.is_rehearsal) return sum;
     for (const FoundMoney& found : cards.found) {
+        if (sale.details.is_rehearsal && found.is_live) continue;
         if (found.currency != sale.details.currency || !cards.awaits_assignment(found)) continue;
         if (found.sale_id != sale.id && book.sales().find(found.sale_id) != nullptr) continue;
         const auto entered = cards.payments.find(found.id);
@@ -249,11 +266,12 @@ void OpenWork::add_unnamed_givers(std::string& out, const AuctionBook& book,
 
 std::string OpenWork::finish(const AuctionBook& book, const Sale& sale, std::int64_t now_us) const {
     std::string entries;
-    const auto add_sum = [&](const char* kind, const Sum& sum) {
+    const auto add_sum = [&](const char* kind, const Sum& sum, const std::string& first = "") {
         if (sum.count == 0) return;
         SaleObject entry(entries, sale);
         add_count(entry, kind, sum.count);
         if (sum.units != 0) entry.units("amount", sum.units);
+        if (!first.empty()) entry.text("first_buyer", first);
     };
     add_knocked_down(entries, book, sale);
     add_unknown_paddles(entries, book, sale);
@@ -264,10 +282,13 @@ std::string OpenWork::finish(const AuctionBook& book, const Sale& sale, std::int
     add_sum("address_changed", changed_addresses_);
     add_sum("pending_charge", pending_charges_);
     add_sum("failed_charge", failed_charges_);
+    add_sum("test_payment", test_payments_, first_tester_);
+    add_sum("undecided_refund", undecided_refunds_, first_undecided_);
     add_sum("unpaid", unpaid_);
     add_sum("unsent_parcel", unsent_parcels_);
     add_sum("uncollected", uncollected_);
     add_sum("unpaid_consignor", unpaid_consignors_);
+    add_sum("owing_consignor", owing_consignors_);
     add_sum("credit", credit_);
     add_card_cases(entries, book, sale);
     add_sum("found_payment", found_payments(book, sale));

@@ -15,11 +15,12 @@ class People;
 class OpenWork {
   public:
     // `only`: the holder whom the work must concern; 0: anybody.
-    // Borrows the people.
-    OpenWork(const People& people, AccountNumber only) : people_(people), only_(only) {}
+    // `has_live_key`: that of Stripe. Borrows the people.
+    OpenWork(const People& people, AccountNumber only, bool has_live_key)
+        : people_(people), only_(only), has_live_key_(has_live_key) {}
 
     // Returns false when it has read all parties. The sale must have its ledger.
-    bool read_more_parties(const Sale& sale);
+    bool read_more_parties(const Sale& sale, const CardTable& cards);
     // The JSON body, with the parties that were read. `now_us` is log time.
     std::string finish(const AuctionBook& book, const Sale& sale, std::int64_t now_us) const;
 
@@ -33,7 +34,8 @@ class OpenWork {
         }
     };
 
-    void read_party(const Sale& sale, const Party& party);
+    void read_party(const Sale& sale, const Party& party, const CardTable& cards);
+    void read_test_payments(const Party& party, const CardTable& cards);
     bool concerns(const AccountTable& accounts, const std::string& bidder) const;
     void add_knocked_down(std::string& out, const AuctionBook& book, const Sale& sale) const;
     void add_unknown_paddles(std::string& out, const AuctionBook& book, const Sale& sale) const;
@@ -46,7 +48,12 @@ class OpenWork {
 
     const People& people_;
     AccountNumber only_;
+    bool has_live_key_;
     PartyId last_read_;
+    Sum undecided_refunds_;
+    Sum test_payments_;
+    std::string first_undecided_;  // the buyer
+    std::string first_tester_;
     Sum unpaid_;
     Sum credit_;
     Sum pending_charges_;
@@ -57,6 +64,7 @@ class OpenWork {
     Sum changed_addresses_;
     Sum unsent_parcels_;
     Sum unpaid_consignors_;
+    Sum owing_consignors_;
     Units waiting_gifts_ = 0;
     std::vector<AccountNumber> unnamed_givers_;
 };

@@ -3,6 +3,7 @@
 #include "services/auction/api/guests/open_work.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/cards/card_courier.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {
@@ -10,8 +11,8 @@ namespace {
 
 class OpenWorkHandler : public JSONRequestHandler {
   public:
-    OpenWorkHandler(AuctionHouse& house, const People& people)
-        : JSONRequestHandler("auction_service"), house_(house), people_(people) {
+    OpenWorkHandler(AuctionHouse& house, const People& people, const CardCourier& courier)
+        : JSONRequestHandler("auction_service"), house_(house), people_(people), courier_(courier) {
         route("GET", "/sales/<sale_id>/open_work", internal(AnsweredBy::any_node),
               &OpenWorkHandler::read_open_work);
     }
@@ -35,10 +36,10 @@ class OpenWorkHandler : public JSONRequestHandler {
     }
 
     Task<Response> collect(SaleId id, AccountNumber only) {
-        OpenWork work(people_, only);
+        OpenWork work(people_, only, courier_.settings().is_live());
         while (true) {
             const LedgerRead read = co_await read_sale(house_, id);
-            if (!work.read_more_parties(read.sale())) {
+            if (!work.read_more_parties(read.sale(), book().billing().cards())) {
                 const std::int64_t now_us = house_.clock().now_us();
                 co_return JSONResponse::rendered(200, work.finish(book(), read.sale(), now_us));
             }
@@ -48,12 +49,14 @@ class OpenWorkHandler : public JSONRequestHandler {
 
     AuctionHouse& house_;
     const People& people_;
+    const CardCourier& courier_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> open_work_handler(AuctionHouse& house, const People& people) {
-    return std::make_unique<OpenWorkHandler>(house, people);
+std::unique_ptr<JSONRequestHandler> open_work_handler(AuctionHouse& house, const People& people,
+                                                      const CardCourier& courier) {
+    return std::make_unique<OpenWorkHandler>(house, people, courier);
 }
 
 }  // namespace gavel::auction

@@ -57,13 +57,6 @@ const InvoiceContext::OpenLots& InvoiceContext::open_lots(const Sale& sale,
     return by_party[folded_name(bidder)];
 }
 
-bool InvoiceContext::is_unpaid(const Sale& sale, AuctionId lot) const {
-    const PartyId& buyer = sale.ledger.lots.at(lot).buyer;
-    if (buyer.is_nobody()) return false;
-    if (!shares_.contains(lot)) shares_.merge(lot_shares(sale, sale.ledger.party(buyer)));
-    return shares_[lot].paid_us == 0;
-}
-
 std::int64_t InvoiceContext::last_request_us(const Sale& sale, const Party& buyer) const {
     const auto [entry, is_new] = requests_.try_emplace(sale.id);
     auto& by_bidder = entry->second;

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "services/auction/book/sums/lot_shares.h"
+#include "services/auction/book/sale/card_mode.h"
 #include "services/auction/book/sums/positions.h"
 
 namespace gavel::auction {
@@ -17,8 +17,6 @@ class AuctionBook;
 
 // The person of an account (services/contract/person.h).
 using PersonOf = std::function<nlohmann::json(AccountNumber)>;
-
-enum class CardMode : std::uint8_t { off, test, live };
 
 // The context that invoices and statements show beside a party's own entries: names, paddles, open
 // lots and warnings. It caches its results, so a list of invoices scans the lots only once. Borrows
@@ -34,16 +32,16 @@ class InvoiceContext {
     InvoiceContext() = default;
     // `only` names the one account whose open lots are needed, like "#7". "": all parties.
     InvoiceContext(const AuctionBook& book, PersonOf person_of, std::string only = "",
-                   CardMode cards = CardMode::off)
+                   CardModes cards = {})
         : book_(&book),
           person_of_(std::move(person_of)),
           only_(std::move(only)),
-          card_mode_(cards) {}
+          card_modes_(cards) {}
 
     bool is_known() const { return book_ != nullptr; }
     // REQUIRES: is_known()
     const AuctionBook& book() const { return *book_; }
-    CardMode card_mode() const { return card_mode_; }
+    CardMode card_mode(const Sale& sale) const { return card_modes_.in(sale); }
     nlohmann::json person_behind(const Party& party) const;
     // A merged account, which can remain a party of a past sale, is shown with its holder's
     // details.
@@ -52,7 +50,6 @@ class InvoiceContext {
     // The holder into which the party's account was merged; 0 if it was not merged.
     AccountNumber merged_into(const Party& party) const;
     const OpenLots& open_lots(const Sale& sale, const std::string& bidder) const;
-    bool is_unpaid(const Sale& sale, AuctionId lot) const;
     // When a mail that asks the buyer to pay was last queued, in Unix time. Returns 0 if the book
     // has no such message; it keeps them for limits::message_keep_us.
     std::int64_t last_request_us(const Sale& sale, const Party& buyer) const;
@@ -63,9 +60,8 @@ class InvoiceContext {
     const AuctionBook* book_ = nullptr;
     PersonOf person_of_;
     std::string only_;
-    CardMode card_mode_ = CardMode::off;
-    mutable std::map<SaleId, std::map<std::string, OpenLots>> open_lots_;  // by folded_name()
-    mutable std::map<AuctionId, LotShare> shares_;
+    CardModes card_modes_;
+    mutable std::map<SaleId, std::map<std::string, OpenLots>> open_lots_;     // by folded_name()
     mutable std::map<SaleId, std::map<std::string, std::int64_t>> requests_;  // by bidder
 };
 

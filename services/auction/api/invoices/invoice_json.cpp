@@ -15,6 +15,8 @@
 #include "services/auction/api/invoices/payment_list.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/auction_book.h"
+#include "services/auction/book/billing/invoices/payouts.h"
+#include "services/auction/book/billing/invoices/refunds.h"
 #include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/gifts.h"
 #include "services/auction/book/sums/positions.h"
@@ -98,20 +100,10 @@ void add_buyer_notes(SaleObject& out, const Sale& sale, const Party& buyer,
     out.begin("warnings") += json_text(nlohmann::json(codes));
 }
 
-// True if refunds and discounts have left the house less of the lot's price than it owes the
-// consignor for it.
-bool is_refunded(const Sale& sale, AuctionId id) {
-    const LedgerLot& lot = sale.ledger.lots.at(id);
-    const Party& buyer = sale.ledger.party(lot.buyer);
-    if (std::ranges::count(buyer.free_lines, LineKind::discount, &InvoiceLine::kind) == 0)
-        return false;
-    const std::vector<InvoiceLine> lines = discounted_lines(sale, buyer);
-    return find_reduced(lines, {ReducedLine::Of::hammer, id})->units < passed_on(sale, lot);
-}
-
 // What the desk should know before a payout.
 void add_consignor_notes(SaleObject& out, const Sale& sale, const Party& consignor,
-                         const nlohmann::json& person, const InvoiceContext& context) {
+                         const DoubtfulLots& doubtful, const nlohmann::json& person,
+                         const InvoiceContext& context) {
     const auto& open = context.open_lots(sale, consignor.bidder).consigned;
     out.list("open_lots", open, add_open_lot);
     if (consignor.has_invoice()) {
@@ -121,12 +113,14 @@ void add_consignor_notes(SaleObject& out, const Sale& sale, const Party& consign
     }
     std::vector<std::string> codes = document_warnings(consignor, person, context);
     if (!open.empty()) codes.emplace_back("open_lots");
-    const auto warn_of = [&](const char* code, const auto& is_affected) {
-        if (std::ranges::any_of(consignor.consigned, is_affected)) codes.emplace_back(code);
+    const auto warn_of = [&](const char* code, bool LotDoubts::*doubt) {
+        const auto has_doubt = [doubt](const auto& lot) { return lot.second.*doubt; };
+        if (std::ranges::any_of(doubtful, has_doubt)) codes.emplace_back(code);
     };
-    warn_of("unpaid_lots", [&](AuctionId id) { return context.is_unpaid(sale, id); });
-    warn_of("disputed_lots", [&](AuctionId id) { return is_disputed(sale, id, context); });
-    warn_of("refunded_lots", [&](AuctionId id) { return is_refunded(sale, id); });
+    warn_of("unpaid_lots", &LotDoubts::is_unpaid);
+    warn_of("disputed_lots", &LotDoubts::is_disputed);
+    warn_of("refunded_lots", &LotDoubts::is_refunded);
+    out.units("payable", payable_to(sale, consignor, doubtful));
     out.begin("warnings") += json_text(nlohmann::json(codes));
 }
 
@@ -268,6 +262,10 @@ void append_invoice(std::string& out, const Sale& sale, const Party& buyer,
     invoice.flag("needs_issue", !not_issued(position, buyer).lines.empty());
     invoice.sums(position);
     invoice.balance(position.total(), sum_of(buyer.payments));
+    if (context.is_known()) {
+        const Units undecided = undecided_refunds(sale, buyer, context.book().billing().cards());
+        if (undecided > 0) invoice.units("undecided_refund", undecided);
+    }
     add_delivery(invoice, sale, buyer, context);
     if (detail == Detail::sums) return add_overview(invoice, sale, buyer, position, context);
     invoice.lines(position, [&sale](SaleObject& line, const InvoiceLine& of) {
@@ -303,18 +301,24 @@ void append_statement(std::string& out, const Sale& sale, const Party& consignor
     statement.balance(-position.total(), sum_of(consignor.payouts));
     if (detail == Detail::sums) return;
     add_consignor_terms(statement, sale, consignor, context);
-    statement.list("lots", in_catalogue_order(sale, consignor.consigned),
-                   [&](SaleObject& row, AuctionId id) {
-                       add_lot_proceeds(row, sale, id);
-                       row.flag("sold", sale.ledger.lots.at(id).price_units != 0);
-                       if (context.is_known()) row.flag("unpaid", context.is_unpaid(sale, id));
-                       if (is_disputed(sale, id, context)) row.flag("disputed", true);
-                       if (is_refunded(sale, id)) row.flag("refunded", true);
-                   });
+    const CardTable no_cards;
+    const DoubtfulLots doubtful = doubtful_lots(
+        sale, consignor, context.is_known() ? context.book().billing().cards() : no_cards,
+        context.card_mode(sale) == CardMode::live);
+    statement.list(
+        "lots", in_catalogue_order(sale, consignor.consigned), [&](SaleObject& row, AuctionId id) {
+            add_lot_proceeds(row, sale, id);
+            row.flag("sold", sale.ledger.lots.at(id).price_units != 0);
+            const LotDoubts doubts = doubtful.contains(id) ? doubtful.at(id) : LotDoubts();
+            if (context.is_known()) row.flag("unpaid", doubts.is_unpaid);
+            if (doubts.is_disputed) row.flag("disputed", true);
+            if (doubts.is_refunded) row.flag("refunded", true);
+        });
     statement.lines({consignor.fee_lines, position.taxes}, [](SaleObject&, const InvoiceLine&) {});
     statement.payments("payouts", consignor, Side::consignor);
     add_documents(statement, sale, consignor, Side::consignor, person);
-    if (context.is_known()) add_consignor_notes(statement, sale, consignor, person, context);
+    if (context.is_known())
+        add_consignor_notes(statement, sale, consignor, doubtful, person, context);
 }
 
 void append_report(std::string& out, const Sale& sale, const InvoiceContext& context,

@@ -56,6 +56,10 @@ bool read_reduce_price(const Fields& fields, const ReducedLine& reduced) {
         "a refund for a specific line or lot always reduces its price: leave out reduce_price");
 }
 
+bool is_refund_undecided(const Fields& fields, const ReducedLine& reduced) {
+    return !fields.find("reduce_price") && !reduced.names_line();
+}
+
 void append_reduced_line(std::string& out, const ReducedLine& reduced) {
     JSONObject members(out);
     if (reduced.of == ReducedLine::Of::free_line) {

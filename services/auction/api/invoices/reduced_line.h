@@ -16,6 +16,8 @@ ReducedLine read_reduced_line(const Fields& fields);
 // Reads `reduce_price`. If the refund names a line, the field defaults to true and must not be
 // false. Throws HTTPError 400.
 bool read_reduce_price(const Fields& fields, const ReducedLine& reduced);
+// True if the request for a refund does not say whether the buyer owes the amount again.
+bool is_refund_undecided(const Fields& fields, const ReducedLine& reduced);
 // Appends an object with the members that read_reduced_line() reads, except `seats`.
 // REQUIRES: reduced.names_line()
 void append_reduced_line(std::string& out, const ReducedLine& reduced);

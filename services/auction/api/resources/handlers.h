@@ -50,7 +50,8 @@ std::unique_ptr<JSONRequestHandler> seats_handler(Submitter& submitter, People& 
 std::unique_ptr<JSONRequestHandler> door_handler(Submitter& submitter, People& people);
 
 // What the staff must still do in a sale.
-std::unique_ptr<JSONRequestHandler> open_work_handler(AuctionHouse& house, const People& people);
+std::unique_ptr<JSONRequestHandler> open_work_handler(AuctionHouse& house, const People& people,
+                                                      const CardCourier& courier);
 
 // The invoices, statements and the report of a sale, for their accounts and the staff.
 std::unique_ptr<JSONRequestHandler> invoices_handler(Submitter& submitter, Attachments& attachments,

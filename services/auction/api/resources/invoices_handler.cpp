@@ -27,6 +27,7 @@
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/billing/invoices/payments.h"
+#include "services/auction/book/billing/invoices/refunds.h"
 #include "services/auction/book/persons/moved_lines.h"
 #include "services/auction/book/sums/delivery.h"
 #include "services/auction/json/fees_json.h"
@@ -118,6 +119,8 @@ class InvoicesHandler : public JSONRequestHandler {
               &InvoicesHandler::refund_card);
         route("POST", invoice + "/refunds/give_up", internal(AnsweredBy::leader),
               &InvoicesHandler::give_up_refund);
+        route("POST", invoice + "/refunds/decide", internal(AnsweredBy::leader),
+              &InvoicesHandler::decide_refunds);
         route("GET", "/sales/<sale_id>/card_payments", internal(AnsweredBy::any_node),
               &InvoicesHandler::list_card_payments);
         route("POST", "/stripe/webhook", internal(AnsweredBy::leader),
@@ -195,7 +198,7 @@ class InvoicesHandler : public JSONRequestHandler {
             if (card != nullptr && card->is_hidden_from(reader)) person.erase("cards");
             return with_addresses_of_origin(std::move(person), people_.of(holder), reader);
         };
-        return {book(), person_of, std::move(only), cards_.mode()};
+        return {book(), person_of, std::move(only), cards_.courier().modes()};
     }
 
     // The origin (contract/person.h) of the caller, or of the address to which the house mails.
@@ -431,6 +434,9 @@ class InvoicesHandler : public JSONRequestHandler {
         const Sale& sale = sale_in(request);
         const Party& buyer = sale.ledger.party(id);
         const std::string reference = payment_reference(sale, buyer, invoice_context());
+        if (undecided_refunds(sale, buyer, book().billing().cards()) > 0) {
+            return JSONResponse(200, {{"codes", nlohmann::json::array()}});
+        }
         return JSONResponse(200,
                             {{"codes", payment_codes(sale, buyer, reference,
                                                      parse_json(profile_in(book().settings())))}});
@@ -574,7 +580,7 @@ class InvoicesHandler : public JSONRequestHandler {
                 "tax_percent",
                 "a discount on a line uses the tax rate of that line: leave out tax_percent");
         }
-        add.is_in_full = names_line && !fields.find("amount");
+        add.is_in_full = add.reduces.quantity != 0 && !fields.find("amount");
         if (!add.is_in_full) add.amount = fields.at("amount").money();
         if (tax) add.tax = read_percent(*tax);
         add.text = read_invoice_text(fields, "text");
@@ -662,6 +668,13 @@ class InvoicesHandler : public JSONRequestHandler {
             payment.reduces_price = read_reduce_price(fields, payment.reduces);
         }
         read_provider_fields(fields, sale_in(request).details.currency, payment);
+        const bool lacks_decision =
+            IsPayout ? payment.units > 0 && !payment.is_advance
+                     : payment.units < 0 && is_refund_undecided(fields, payment.reduces);
+        payment.is_undecided =
+            lacks_decision && !payment.is_undo && house_.rules_version() >= Command::rules_of_0_8;
+        payment.is_live = IsPayout && payment.is_undecided &&
+                          cards_.courier().modes().in(sale_in(request)) == CardMode::live;
         read_received_day(fields, time_zone_of(sale_in(request)), house_.host().wall_clock_us(),
                           payment);
         // find_buyer() checks the caller's rights before it looks up the name. Otherwise a guest
@@ -691,6 +704,13 @@ class InvoicesHandler : public JSONRequestHandler {
                                    bidder, outcome);
         };
         submitter_.submit(request, UndoPayment{sale.id, id, place->side}, render, respond);
+    }
+
+    void decide_refunds(const JSONRequest& request, const Responder& respond) {
+        const std::string party = party_in(request);
+        const bool reduces_price = Fields(request.object()).at("reduce_price").flag();
+        submit(request, invoice_paper, DecideRefunds{sale_in(request).id, party, reduces_price},
+               respond);
     }
 
     void set_exemption(const JSONRequest& request, const Responder& respond) {
@@ -741,6 +761,11 @@ class InvoicesHandler : public JSONRequestHandler {
         const Fields fields(request.object());
         ChangeDelivery change{sale_in(request).id, party, ChangeDelivery::Step::set_postage,
                               read_units_or_zero(fields.at("amount"))};
+        const Party& buyer = sale_in(request).ledger.party(PartyId::of(party));
+        for (const InvoiceLine& line : buyer.free_lines) {
+            const bool is_postage = buyer.delivery.postage_lines.contains(line.id);
+            if (is_postage && change.postage_units != 0) change.tax = line.tax;
+        }
         if (const auto tax = fields.find("tax_percent")) change.tax = read_percent(*tax);
         return submit_with_address(request, change);
     }

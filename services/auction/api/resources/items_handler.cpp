@@ -264,6 +264,8 @@ class ItemsHandler : public JSONRequestHandler {
         wanted.return_url = cards_.return_url(request);
         wanted.is_live = cards_.mode() == CardMode::live;
         const CallingAccount caller = caller_of(request);
+        require_cards_in(cards_.courier(), book().sales().find(wanted.sale_id));
+        if (wanted.keep_card) require_place_for_card(cards_.courier(), book(), caller.number);
         const auto find = [this, id = wanted.sale_id](const Outcome& outcome) -> const Checkout* {
             for (const auto& [key, page] : book().billing().cards().checkouts) {
                 if (page.start.sale_id == id && page.order == outcome.affected) return &page;

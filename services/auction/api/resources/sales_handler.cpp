@@ -70,7 +70,7 @@ class SalesHandler : public JSONRequestHandler {
     const SaleTable& sales() const { return book().sales(); }
     SaleView view_of(SaleExtent extent, bool is_for_staff) const {
         AuctionHouse& house = submitter_.house();
-        return {book(), extent, is_for_staff, courier_.is_on(),
+        return {book(), extent, is_for_staff, courier_.modes(),
                 book().public_clock().at(house.clock().now_us())};
     }
 

@@ -31,7 +31,8 @@ struct RefundCard {
     std::int64_t units = 0;  // positive
     std::string payment;     // its provider_id; "": source_of_refund() chooses it
     bool reduces_price = false;
-    ReducedLine reduces = {};  // with reduces_price
+    ReducedLine reduces = {};   // with reduces_price
+    bool is_undecided = false;  // as in RecordPayment
     bool operator==(const RefundCard&) const = default;
 };
 
@@ -59,7 +60,7 @@ struct CardFact {
         // From format 25 on:
         saved,      // a card; with the status `failed`, the account's record has no room for it
         deleted,    // a retired card
-        live_mode,  // the provider is no longer in test mode, so test cards are worthless
+        live_mode,  // test cards must give no limit, for example because the key is live
         // From format 28 on:
         checked,  // the saved card with this key, of the account `party`, has `card_state`
     };

@@ -76,7 +76,19 @@ struct RecordPayment {
     // It takes back the desk's newest standing entry with this method and the opposite amount.
     bool is_undo = false;
     std::set<AuctionId> collected = {};  // lots on these invoices that the desk hands over
+    // A refund whose caller has not said whether the price is reduced, or a payout that is not an
+    // advance. It is refused if somebody could lose money. The log's owner sets it from format 36.
+    bool is_undecided = false;
+    bool is_live = false;  // of such a payout: the sale takes real cards, so test payments are void
     bool operator==(const RecordPayment&) const = default;
+};
+
+// Says whether the buyer owes her undecided refunds again (billing/invoices/refunds.h).
+struct DecideRefunds {
+    SaleId sale_id = 0;
+    std::string party;
+    bool reduces_price = false;
+    bool operator==(const DecideRefunds&) const = default;
 };
 
 // Takes back the act to which this entry belongs (billing/invoices/undoing.h).

@@ -42,6 +42,7 @@ struct BillingContext {
     bool has_card_states() const { return rules_version >= Command::rules_with_card_states; }
     bool has_bill_marks() const { return rules_version >= Command::rules_with_bill_marks; }
     bool has_acts() const { return rules_version >= Command::rules_with_acts; }
+    bool has_rules_of_0_8() const { return rules_version >= Command::rules_of_0_8; }
     // The value of Payment::act for this entry.
     std::uint64_t act() const { return has_acts() ? index : 0; }
     // The key of this entry's call to the provider. It includes the time, because after a
@@ -50,5 +51,11 @@ struct BillingContext {
         return "gavel-" + std::to_string(log_us) + '-' + std::to_string(index);
     }
 };
+
+// A rehearsal accepts only test cards, and none before format 36. Whether another sale accepts test
+// cards depends on a setting of the server, so the API decides that (sale/card_mode.h).
+inline bool refuses_card(const Sale& sale, bool is_live, std::uint8_t rules_version) {
+    return sale.details.is_rehearsal && (is_live || rules_version < Command::rules_of_0_8);
+}
 
 }  // namespace gavel::auction

@@ -60,13 +60,6 @@ void queue_messages(Notice::Kind kind, const Sale& sale, std::vector<InvoiceMess
     context.messages.add(kind, sale.id, std::move(messages), context.index, context.log_us);
 }
 
-bool is_entry_of_dispute(const Sale& sale, const std::string& provider_id,
-                         const BillingContext& context) {
-    return std::ranges::any_of(context.cards().cases_of(sale.id), [&](const CardCase& known) {
-        return known.kind == CardCase::Kind::dispute && known.id == provider_id;
-    });
-}
-
 void announce_if_refund(const Sale& sale, const Party& buyer, Units units, std::string provider_id,
                         const BillingContext& context, const std::optional<UndoneEntry>& undone) {
     const CardTable& cards = context.cards();
@@ -77,7 +70,7 @@ void announce_if_refund(const Sale& sale, const Party& buyer, Units units, std::
         const auto reversed = cards.payments.find(provider_id);
         if (reversed == cards.payments.end() || reversed->second.units >= 0) return;
     }
-    if (is_entry_of_dispute(sale, provider_id, context)) return;
+    if (cards.is_dispute(sale.id, provider_id)) return;
     const auto kind = is_refund ? Notice::Kind::refund_recorded : Notice::Kind::refund_reversed;
     queue_about_entry(kind, sale, buyer, is_refund ? -units : units, std::move(provider_id),
                       context, undone);

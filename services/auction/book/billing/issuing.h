@@ -28,9 +28,6 @@ void queue_messages(Notice::Kind kind, const Sale& sale, std::vector<InvoiceMess
 // Appended to the id of a refund or a lost dispute, it is the id of the payment that reverses it.
 inline constexpr std::string_view reversal_suffix = ":reversed";
 
-// True if the entry with this id in a buyer's payments is the loss of a dispute.
-bool is_entry_of_dispute(const Sale& sale, const std::string& provider_id,
-                         const BillingContext& context);
 // Call for each new entry in a buyer's payments. Announces it if it is a refund or reverses one.
 // The entries of a dispute are neither. `undone` is the entry that it takes back, if it is an undo.
 void announce_if_refund(const Sale& sale, const Party& buyer, Units units, std::string provider_id,

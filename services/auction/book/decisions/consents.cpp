@@ -37,7 +37,9 @@ Outcome AuctionBook::decide(const ConsentToCharges& consent, const Command& comm
     };
     Sale* const sale = sales_.find_mutable(consent.sale_id);
     if (sale == nullptr) return outcome(OutcomeCode::no_such_sale);
-    if (sale->details.is_rehearsal) return outcome(OutcomeCode::rehearsal);
+    if (refuses_card(*sale, /*is_live=*/false, command.rules_version)) {
+        return outcome(OutcomeCode::rehearsal);
+    }
     if (!can_have_card(accounts_, consent.account)) return outcome(OutcomeCode::no_such_guest);
     if (!sale->details.currency.can_express({consent.units})) return outcome(OutcomeCode::too_fine);
 

@@ -282,6 +282,9 @@ void AuctionBook::steer(Sale& sale, SaleStep step, const Command& command) {
     }
     if (step != SaleStep::discard) return sales_.watch(sale.id);
     release_orders(sale, accounts_);
+    if (sale.details.is_rehearsal && rules_version_ >= Command::rules_of_0_8) {
+        billing_.cards().forget_sale(sale.id);
+    }
     sales_.remove(sale.id);
 }
 

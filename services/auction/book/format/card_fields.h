@@ -15,7 +15,8 @@ void fields(Is<StartCheckout> auto& start, auto& codec) {
 void fields(Is<RefundCard> auto& refund, auto& codec) {
     codec(refund.sale_id, refund.party, refund.units, refund.payment);
     codec.numbered(field<1, 21>(refund.reduces_price),  //
-                   field<2, 22>(refund.reduces));
+                   field<2, 22>(refund.reduces),        //
+                   field<3, 36>(refund.is_undecided));
     require_units(refund.units, 1, codec);
 }
 

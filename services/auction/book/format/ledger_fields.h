@@ -114,7 +114,7 @@ void fields(Is<Payment> auto& payment, auto& codec) {
                    field<10, 35>(payment.moved_id),    //
                    field<11, 35>(payment.undoes),      //
                    field<12, 35>(payment.is_mailed),   //
-                   field<13, 35>(payment.displaced_discounts));
+                   field<13, 35>(payment.displaced_discounts), field<14, 36>(payment.is_decided));
     codec.require(payment.standing <= Payment::Standing::undo, "a payment has an unknown standing");
     codec.require(payment.method <= PaymentMethod::other && payment.units != INT64_MIN,
                   "a payment has an unknown method, or is out of range");

@@ -112,7 +112,7 @@ std::vector<Kind> list_kinds(std::type_identity<std::variant<All...>>, KindOf<Li
         kind(29, FinishRestore{}), kind(29, AssignPayment{}), kind(30, NoteRequest{}),
         kind(31, ChangeDelivery{}), kind(33, SendAnnouncement{}), kind(33, ReleaseTickets{}),
         kind(33, ChangeSeats{}), kind(33, RecordArrival{}), kind(35, UndoPayment{}),
-        kind(36, GiveTimeBack{}), kind(36, MoveLot{}));
+        kind(36, GiveTimeBack{}), kind(36, MoveLot{}), kind(36, DecideRefunds{}));
 }
 
 const std::vector<Kind>& kinds() {
@@ -401,7 +401,9 @@ void fields(Is<RecordPayment> auto& payment, auto& codec) {
                    field<9, 28>(payment.donation_units),  //
                    field<10, 28>(payment.others),         //
                    field<11, 32>(payment.is_undo),        //
-                   field<12, 35>(payment.collected));
+                   field<12, 35>(payment.collected),      //
+                   field<13, 36>(payment.is_undecided),   //
+                   field<14, 36>(payment.is_live));
     codec.require(payment.collected.size() <= (payment.is_payout ? 0 : limits::max_marked_auctions),
                   "a payment hands over too many lots");
     require_time(payment.received_us, codec);
@@ -423,6 +425,12 @@ void fields(Is<RecordPayment> auto& payment, auto& codec) {
 void fields(Is<SkipInvoiceNumbers> auto& skip, auto& codec) {
     codec(skip.last);
     codec.require(skip.last <= limits::max_skipped_invoice_number, "an invoice number is too high");
+}
+
+void fields(Is<DecideRefunds> auto& decision, auto& codec) {
+    codec(decision.sale_id, decision.party);
+    codec.numbered(field<1, 36>(decision.reduces_price));
+    require_length(decision.party, limits::max_bidder_bytes, codec);
 }
 
 void fields(Is<UndoPayment> auto& undo, auto& codec) {
@@ -841,6 +849,12 @@ std::uint64_t fingerprint_of(const Action& action) {
         } else if constexpr (std::same_as<T, RecordPayment>) {
             RecordPayment as_sent = known;
             as_sent.received_us = 0;
+            as_sent.is_undecided = false;
+            as_sent.is_live = false;
+            return fingerprint_of_known(as_sent);
+        } else if constexpr (std::same_as<T, RefundCard>) {
+            RefundCard as_sent = known;
+            as_sent.is_undecided = false;
             return fingerprint_of_known(as_sent);
         } else if constexpr (std::same_as<T, StartCheckout>) {
             StartCheckout as_sent = known;

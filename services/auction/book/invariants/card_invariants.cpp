@@ -32,7 +32,8 @@ void check_provider_ids(const CardTable& cards, const Sale& sale) {
 void check_checkouts(const CardTable& cards, const Sale& sale) {
     for (const auto& [key, checkout] : cards.checkouts) {
         if (checkout.start.sale_id != sale.id) continue;
-        assert(!sale.details.is_rehearsal && checkout.start.balance_units > 0);
+        assert(!(sale.details.is_rehearsal && checkout.start.is_live));
+        assert(checkout.start.balance_units > 0);
         if (checkout.purpose == Checkout::Purpose::charge) continue;
         if (checkout.saves_card_of_payment()) continue;
         assert(checkout.is_found || checkout.session.empty() == checkout.url.empty());

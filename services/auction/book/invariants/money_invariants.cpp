@@ -58,6 +58,8 @@ std::optional<UndoPayment> undo_of_last_act(const AuctionBook& book, const Sale&
             for (std::size_t i = 0; i < party.entries(side).size(); ++i) {
                 const Payment& entry = party.entries(side)[i];
                 if (entry.act != book.last_index() || !entry.stands()) continue;
+                // A test payment can be undone, but the order that it has paid stays.
+                if (!entry.provider_id.empty()) return std::nullopt;
                 return UndoPayment{sale.id, party.id_of_entry(side, i), side};
             }
         }

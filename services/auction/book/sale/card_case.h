@@ -36,6 +36,7 @@ struct CardCase {
     bool is_inquiry = false;   // a dispute that takes no money
     bool is_given_up = false;  // a refund that counts as failed until the provider reports its end
     std::optional<BillMarks> marks = {};  // of an intention, until the provider has the refund
+    bool is_decided = false;              // as in Payment
 
     const std::string& name() const { return key.empty() ? id : key; }
     bool is_pending_refund() const { return kind == Kind::refund && status == Status::open; }

@@ -74,6 +74,8 @@ struct Payment {
     // By tax rate: what a refund has taken from the discounts on the whole bill, so that the total
     // did not become negative. An amount is negative if it has moved to this rate.
     std::map<Percent, std::int64_t> displaced_discounts = {};
+    // Of a refund with a provider_id, from format 36 on (billing/invoices/refunds.h).
+    bool is_decided = false;
 
     bool stands() const { return standing == Standing::stands; }
     // False for a buyer's refund. An undo counts like the entry that it takes back.

@@ -15,7 +15,8 @@ void fields(Is<CardCase> auto& one, auto& codec) {
                    field<3, 22>(one.is_inquiry),     //
                    field<4, 22>(one.is_given_up),    //
                    field<5, 22>(one.reduces),        //
-                   field<6, 29>(one.marks));
+                   field<6, 29>(one.marks),          //
+                   field<7, 36>(one.is_decided));
     require_units(one.units, 0, codec);
     codec.require(one.kind <= CardCase::Kind::mismatch && one.status <= CardCase::Status::failed,
                   "a refund or dispute has an unknown kind or status");

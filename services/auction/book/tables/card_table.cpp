@@ -93,6 +93,47 @@ bool CardTable::has_chargeback(SaleId sale, const Party& buyer) const {
     });
 }
 
+bool CardTable::is_dispute(SaleId sale, const std::string& id) const {
+    return std::ranges::any_of(cases_of(sale), [&id](const CardCase& known) {
+        return known.kind == CardCase::Kind::dispute && known.id == id;
+    });
+}
+
+// The desk records a dispute that was lost in a currency other than the sale's.
+bool CardTable::needs_attention(const CardCase& one) const {
+    return one.status == CardCase::Status::open ||
+           (one.currency && one.status == CardCase::Status::done && !payments.contains(one.id));
+}
+
+Units CardTable::disputed_units(SaleId sale, const Party& buyer) const {
+    Units sum = 0;
+    for (const CardCase& known : cases_of(sale)) {
+        if (known.kind != CardCase::Kind::dispute || known.is_inquiry) continue;
+        const Payment* const disputed = buyer.payment_of_provider(known.payment);
+        if (disputed == nullptr || !needs_attention(known)) continue;
+        sum += known.currency ? disputed->units : known.units;
+    }
+    return sum;
+}
+
+void CardTable::stop_following(const std::string& payment) {
+    ProviderPayment& taken = payments.at(payment);
+    taken.is_from_checkout = false;
+    const auto of_sale = cases.find(taken.sale_id);
+    if (of_sale == cases.end()) return;
+    std::erase_if(of_sale->second, [&](const CardCase& known) { return known.payment == payment; });
+}
+
+// A card that a purchase keeps belongs to the account, so it is still saved.
+void CardTable::forget_sale(SaleId sale) {
+    std::erase_if(payments, [sale](const auto& entry) { return entry.second.sale_id == sale; });
+    std::erase_if(checkouts, [sale](const auto& entry) {
+        return entry.second.start.sale_id == sale && !entry.second.saves_card_of_payment();
+    });
+    std::erase_if(found, [sale](const FoundMoney& one) { return one.sale_id == sale; });
+    cases.erase(sale);
+}
+
 bool CardTable::is_test(const std::string& id) const {
     const auto entry = payments.find(id);
     return entry != payments.end() && entry->second.is_test;

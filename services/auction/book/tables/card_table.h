@@ -160,6 +160,11 @@ struct CardTable {
     bool has_mismatch(SaleId sale, const Person& buyer) const;
     // The cardholder disputes a payment of this bill, or has won such a dispute.
     bool has_chargeback(SaleId sale, const Party& buyer) const;
+    bool is_dispute(SaleId sale, const std::string& id) const;
+    // The case is pending, or the desk must still do something about it.
+    bool needs_attention(const CardCase& one) const;
+    // The part of the buyer's payments that open disputes may take back.
+    Units disputed_units(SaleId sale, const Party& buyer) const;
     // The payment, refund or dispute has moved no real money.
     bool is_test(const std::string& id) const;
     std::int64_t refundable_units(const std::string& payment) const;
@@ -196,6 +201,10 @@ struct CardTable {
     // True if applying the fact would change anything. `is_dated` selects the rules of format 22
     // and later.
     bool is_changed_by(const CardFact& fact, bool is_dated, const SavedCards& saved) const;
+    // From now on the provider's reports about this payment are ignored. Its id stays taken.
+    void stop_following(const std::string& payment);
+    // Removes the payments, cases and card pages of a rehearsal that is discarded.
+    void forget_sale(SaleId sale);
     bool operator==(const CardTable&) const = default;
 };
 

@@ -64,7 +64,7 @@ void identify_session(CardFact& found, const SessionMarks& marks, const RestoreP
     found.marks = marks.bill;
     found.text = marks.title;
     const Sale* const sale = book.sales().find(parse_number<SaleId>(marks.sale).value_or(0));
-    if (sale == nullptr || sale->details.is_rehearsal) return;
+    if (sale == nullptr || (sale->details.is_rehearsal && found.is_live)) return;
     const bool fits = marks.bill ? found.currency == sale->details.currency
                                  : continues_backup(marks.generation, point, book);
     if (!fits) return;

@@ -26,7 +26,8 @@ class GalaSteps(SaleSteps):
         self._with_key(sale + "/invoices/ann/payments", payment, ADMIN)
         self._read_papers(sale)
         self.writes += [request("POST", sale + "/invoices/ann/payments", one, ADMIN)
-                        for one in (payment, {"amount": -10, "method": "cash"})]
+                        for one in (payment, {"amount": -10, "method": "cash",
+                                              "reduce_price": False})]
 
     def _gala(self) -> None:
         self._live_lots()

@@ -144,7 +144,8 @@ class SaleSteps(Steps):
                        clerk)
         self._with_key(sale + "/invoices/issue", {}, ADMIN)
         self._with_key(invoice + "/payments", {"amount": 1_000, "method": "card"}, clerk)
-        self._with_key(invoice + "/payments", {"amount": -50, "method": "cash"}, ADMIN)
+        self._with_key(invoice + "/payments",
+                       {"amount": -50, "method": "cash", "reduce_price": False}, ADMIN)
         self._do("PUT", path + "/address", {"address": "3 New Road\nYork"}, buyer)
         self._correct("credited", "void_result")
         self._with_key(invoice + "/issue", {}, ADMIN)  # a credit note, to the new address

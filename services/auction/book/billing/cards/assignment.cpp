@@ -15,7 +15,7 @@ namespace {
 std::optional<OutcomeCode> refusal_to_assign(const Sale& sale, const FoundMoney& found,
                                              const std::string& party,
                                              const BillingContext& context) {
-    if (sale.details.is_rehearsal) return OutcomeCode::rehearsal;
+    if (refuses_card(sale, found.is_live, context.rules_version)) return OutcomeCode::rehearsal;
     if (sale.details.currency != found.currency) return OutcomeCode::payment_currency;
     if (!party.starts_with('#') || context.cards().payments.contains(found.id)) return std::nullopt;
     const AccountNumber number = account_named(party);

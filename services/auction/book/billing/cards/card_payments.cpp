@@ -11,6 +11,7 @@
 #include "services/auction/book/billing/found/found_money.h"
 #include "services/auction/book/billing/invoices/documents.h"
 #include "services/auction/book/billing/invoices/payments.h"
+#include "services/auction/book/billing/invoices/refunds.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/billing/marking.h"
 #include "services/auction/book/billing/orders/held_orders.h"
@@ -216,6 +217,7 @@ void follow_case(Sale* sale, const CardFact& fact, const BillingContext& context
         RecordPayment refund = by_card(*sale, payer, -known.units, id);
         refund.reduces_price = known.reduces_price;
         refund.reduces = known.reduces;
+        refund.is_undecided = !known.is_decided && !known.reduces_price;
         BillingContext of_clerk = context;
         of_clerk.caller = known.by;
         const std::int64_t cause_us =
@@ -264,7 +266,8 @@ Outcome decide(Sale& sale, const StartCheckout& start, const BillingContext& con
     CardTable& cards = context.cards();
     const Party& buyer = sale.ledger.party(PartyId::of(start.party));
     const Units balance = balance_of(sale, buyer);
-    if (sale.details.is_rehearsal || balance != start.balance_units || balance == 0) {
+    if (refuses_card(sale, start.is_live, context.rules_version) ||
+        balance != start.balance_units || balance == 0) {
         return {.code = OutcomeCode::changed};
     }
     if (buyer.has_pending_charge()) return {.code = OutcomeCode::charge_pending};
@@ -315,21 +318,26 @@ Outcome decide(Sale& sale, const RefundCard& refund, const BillingContext& conte
                 .code;
         if (code != OutcomeCode::accepted) return {.code = code};
     }
+    if (refund.is_undecided && !is_covered_by_credit(sale, buyer, cards, refund.units)) {
+        return {.code = OutcomeCode::needs_reduce_price};
+    }
     std::size_t earlier = 0;
     for (const CardCase& known : cards.cases_of(sale.id)) {
         if (known.party == refund.party) ++earlier;
     }
     if (earlier >= limits::max_payments) return {.code = OutcomeCode::invoice_full};
-    cards.cases[sale.id].push_back({.party = refund.party,
-                                    .payment = source->provider_id,
-                                    .units = refund.units,
-                                    .key = context.intention_key(),
-                                    .by = context.caller,
-                                    .reduces_price = refund.reduces_price,
-                                    .reduces = refund.reduces,
-                                    .time_us = context.unix_us,
-                                    .changed_us = context.unix_us,
-                                    .marks = marks_of_refund(sale, refund, *source, context)});
+    cards.cases[sale.id].push_back(
+        {.party = refund.party,
+         .payment = source->provider_id,
+         .units = refund.units,
+         .key = context.intention_key(),
+         .by = context.caller,
+         .reduces_price = refund.reduces_price,
+         .reduces = refund.reduces,
+         .time_us = context.unix_us,
+         .changed_us = context.unix_us,
+         .marks = marks_of_refund(sale, refund, *source, context),
+         .is_decided = context.has_rules_of_0_8() && !refund.is_undecided});
     sale.ledger.change(refund.party, context.index);
     return {.code = OutcomeCode::accepted};
 }
@@ -346,7 +354,8 @@ Outcome decide(Sale& sale, const GiveUpRefund& wish, const BillingContext& conte
         give_up(known, context);
         cards.last_change_us = context.unix_us;
         // Drop the discount, because the cash refund that replaces this one will grant it. If the
-        // card refund arrives after all, the buyer owes that amount.
+        // card refund arrives after all, it is undecided.
+        known.is_decided = false;
         known.reduces_price = false;
         known.reduces = {};
         sale.ledger.change(wish.party, context.index);

@@ -5,10 +5,10 @@
 
 #include "common/base/mutant.h"
 #include "services/auction/book/billing/cards/saving.h"
+#include "services/auction/book/billing/invoices/refunds.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/billing/marking.h"
 #include "services/auction/book/guests/in_sale.h"
-#include "services/auction/book/sums/allocation.h"
 #include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
 
@@ -26,20 +26,6 @@ bool has_undecided_charge(const Sale& sale, const AccountTable& accounts, Accoun
     return false;
 }
 
-// Before format 35, a discount does not record its refund. But the refund of an order's line
-// records that order, and always has a discount.
-bool may_reopen_debt(const Party& buyer, const Payment& entry) {
-    if (entry.units > 0 || !entry.stands()) return false;
-    const bool has_discount =
-        entry.act == 0 ? entry.order != 0
-                       : std::ranges::count(buyer.free_lines, entry.act, &InvoiceLine::act) != 0;
-    if (has_discount) return false;
-    if (entry.provider_id.empty()) return true;
-    const Payment* const reversal =
-        buyer.payment_of_provider(entry.provider_id + std::string(reversal_suffix));
-    return reversal == nullptr || reversal->units != -entry.units;
-}
-
 // Removes earlier skipped charges, so that repeated requests do not fill the ledger.
 CardCharge& add_charge(Party& buyer, CardCharge charge) {
     std::erase_if(buyer.charges,
@@ -50,7 +36,7 @@ CardCharge& add_charge(Party& buyer, CardCharge charge) {
 std::optional<OutcomeCode> refusal_to_charge(const Sale& sale, const ChargeCards& wanted,
                                              const BillingContext& context) {
     const CardTable& cards = context.cards();
-    if (sale.details.is_rehearsal) return OutcomeCode::rehearsal;
+    if (refuses_card(sale, wanted.is_live, context.rules_version)) return OutcomeCode::rehearsal;
     if (cards.awaits_desk_payments || cards.awaits_provider_payments()) {
         return OutcomeCode::restore_unconfirmed;
     }
@@ -93,6 +79,9 @@ void stop_batch(Sale& sale, std::uint64_t batch, const BillingContext& context) 
 Units charged_units(const Party& buyer) {
     Units sum = 0;
     for (const CardCharge& charge : buyer.charges) {
+        const Payment* const payment =
+            charge.payment.empty() ? nullptr : buyer.payment_of_provider(charge.payment);
+        if (payment != nullptr && !payment->stands()) continue;  // an undone test payment
         if (charge.status == ChargeStatus::succeeded || charge.is_undecided()) sum += charge.units;
     }
     return sum;
@@ -123,6 +112,10 @@ std::string obstacle_to_charge(const Sale& sale, const AccountTable& accounts,
     // After a lost chargeback the debt is open again, but it must not be charged, because the
     // cardholder has just refused to pay it.
     if (cards.has_chargeback(sale.id, buyer)) return charge_reason::disputed;
+    if (rules_version >= Command::rules_of_0_8 &&
+        wanted.units > seen - undecided_refunds(sale, buyer, cards)) {
+        return charge_reason::refund_undecided;
+    }
     const auto is_tried = [](const CardCharge& one) { return one.status != ChargeStatus::skipped; };
     if (std::cmp_greater_equal(std::count_if(buyer.charges.begin(), buyer.charges.end(), is_tried),
                                limits::max_charges_of_guest)) {
@@ -139,33 +132,6 @@ bool has_lines_of_desk(const Party& buyer) {
         if (line.kind == LineKind::donation) donated += line.units;
     }
     return donated > buyer.own_donations;
-}
-
-// It is at most the lowest balance since the last refund. So a charge of the bill's other part does
-// not count as paying it, whichever line that charge has paid.
-Units reopened_by_refunds(const Sale& sale, const Party& buyer) {
-    Units refunded = 0;
-    std::size_t last = 0;
-    for (std::size_t i = 0; i < buyer.payments.size(); ++i) {
-        if (!may_reopen_debt(buyer, buyer.payments[i])) continue;
-        refunded -= buyer.payments[i].units;
-        last = i;
-    }
-    if (refunded == 0) return 0;
-    const Allocation allocation = allocation_of(sale, buyer);
-    Units balance = balance_of(sale, buyer);
-    Units lowest = std::min(refunded, balance);
-    for (std::size_t i = buyer.payments.size(); i-- > last;) {
-        const Payment& entry = buyer.payments[i];
-        if (!entry.stands()) continue;
-        Units then = balance;
-        for (const Allocation::Line& line : allocation.lines) {
-            if (line.added_us > entry.time_us) then -= line.cost;
-        }
-        lowest = std::min(lowest, then);
-        balance += entry.units;
-    }
-    return std::max<Units>(lowest, 0);
 }
 
 const CardCharge* last_charge(const Party& buyer) {

@@ -32,6 +32,7 @@ inline constexpr const char* card_refused = "card_refused";    // the provider r
 inline constexpr const char* card_unknown = "card_unknown";    // the provider cannot find the card
 inline constexpr const char* card_unusable = "card_unusable";  // it is blocked or deleted
 inline constexpr const char* disputed = "disputed";
+inline constexpr const char* refund_undecided = "refund_undecided";
 inline constexpr const char* too_many_charges = "too_many_charges";
 inline constexpr const char* given_up = "given_up";
 inline constexpr const char* restored = "restored";
@@ -48,10 +49,6 @@ std::string obstacle_to_charge(const Sale& sale, const AccountTable& accounts,
 
 // The desk has added a line whose amount it was free to choose.
 bool has_lines_of_desk(const Party& buyer);
-
-// The part of the buyer's balance that is open because money went back to her. An undo does not
-// count, and neither does a refund that has lowered a price, or that was undone or reversed.
-Units reopened_by_refunds(const Sale& sale, const Party& buyer);
 
 // The buyer's last charge that was not skipped; null if there is none.
 const CardCharge* last_charge(const Party& buyer);

@@ -4,12 +4,14 @@
 #include <utility>
 
 #include "services/auction/book/billing/discounts.h"
+#include "services/auction/book/billing/invoices/refunds.h"
 #include "services/auction/book/billing/orders/orders.h"
 #include "services/auction/book/billing/orders/standing_orders.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/guests/returned_seats.h"
 #include "services/auction/book/sums/allocation.h"
 #include "services/auction/book/sums/delivery.h"
+#include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/reductions.h"
 
 namespace gavel::auction {
@@ -53,6 +55,16 @@ void keep_others_paid(Sale& sale, Party& buyer, const ReducedLine& reduced) {
         behind_us;
 }
 
+// True if the discounts lower the bill by exactly the buyer's undecided refunds.
+bool answers_refunds(const Sale& sale, const Party& buyer,
+                     const std::vector<InvoiceLine>& discounts, const CardTable& cards) {
+    const Units undecided = undecided_refunds(sale, buyer, cards);
+    if (undecided == 0) return false;
+    Party reduced = buyer;
+    reduced.free_lines.insert(reduced.free_lines.end(), discounts.begin(), discounts.end());
+    return balance_of(sale, buyer) - balance_of(sale, reduced) == undecided;
+}
+
 }  // namespace
 
 Outcome decide(Sale& sale, const AddInvoiceLine& add, const BillingContext& context) {
@@ -71,6 +83,10 @@ Outcome decide(Sale& sale, const AddInvoiceLine& add, const BillingContext& cont
     }
     if (count + lines.size() > limits::max_free_lines) return {.code = OutcomeCode::invoice_full};
     Party& party = sale.ledger.change(add.party, context.index);
+    if (add.kind == LineKind::discount && context.has_rules_of_0_8() &&
+        answers_refunds(sale, party, lines, context.cards())) {
+        mark_refunds_decided(party);
+    }
     if (add.side == Side::buyer) {
         if (context.has_saved_cards() && add.kind == LineKind::donation &&
             context.person(add.party).is(context.caller)) {

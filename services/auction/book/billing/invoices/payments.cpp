@@ -9,6 +9,8 @@
 #include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/billing/invoices/documents.h"
 #include "services/auction/book/billing/invoices/lines.h"
+#include "services/auction/book/billing/invoices/payouts.h"
+#include "services/auction/book/billing/invoices/refunds.h"
 #include "services/auction/book/billing/invoices/undoing.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/billing/orders/confirmations.h"
@@ -93,6 +95,30 @@ std::optional<OutcomeCode> refusal_of_payment(const Sale& sale, const RecordPaym
     if (earlier.size() >= (has_moved ? limits::max_provider_payments : limits::max_payments) ||
         (payment.reduces_price && lines > limits::max_free_lines)) {
         return OutcomeCode::invoice_full;
+    }
+    return std::nullopt;
+}
+
+// Money that a provider reports has moved already, so it is always recorded.
+std::optional<OutcomeCode> refusal_of_loss(const Sale& sale, const RecordPayment& payment,
+                                           const BillingContext& context) {
+    if (!context.has_rules_of_0_8() || !payment.provider_id.empty()) return std::nullopt;
+    const CardTable& cards = context.cards();
+    const Party& party = sale.ledger.party(PartyId::of(payment.party));
+    if (payment.is_payout) {
+        const bool exceeds =
+            payment.is_undecided &&
+            payment.units >
+                payable_to(sale, party, doubtful_lots(sale, party, cards, payment.is_live));
+        return exceeds ? std::optional(OutcomeCode::needs_advance) : std::nullopt;
+    }
+    if (payment.units > 0) return std::nullopt;
+    const Units promised = cards.pending_refunds(sale.id, party);
+    if (-payment.units > sum_of(party.payments) - promised - cards.disputed_units(sale.id, party)) {
+        return OutcomeCode::payment_disputed;
+    }
+    if (payment.is_undecided && !is_covered_by_credit(sale, party, cards, -payment.units)) {
+        return OutcomeCode::needs_reduce_price;
     }
     return std::nullopt;
 }
@@ -214,6 +240,7 @@ Outcome decide(Sale& sale, const RecordPayment& payment, const BillingContext& c
             refusal_of_payment(sale, payment, context.cards(), context.has_complete_documents())) {
         return {.code = *code};
     }
+    if (const auto code = refusal_of_loss(sale, payment, context)) return {.code = *code};
     if (!payment.is_payout) return record_for_buyers(sale, payment, context);
     Party& party = sale.ledger.change(payment.party, context.index);
     party.payouts.push_back(
@@ -253,6 +280,8 @@ Payment& enter_payment(Sale& sale, const RecordPayment& payment, const BillingCo
         if (was_open) note_if_paid(sale, party, context);
         return entered;
     }
+    entered.is_decided =
+        context.has_rules_of_0_8() && !payment.provider_id.empty() && !payment.is_undecided;
     const InvoiceLine* const refunded = find_reduced(party.free_lines, payment.reduces);
     if (refunded != nullptr && context.allocates_payments()) entered.order = refunded->order;
     add_refund_discounts(sale, party, entered, std::move(discounts.lines), context);

@@ -56,6 +56,21 @@ bool is_money_returned(const Sale& sale, const PartOfAct& part, Side side, const
     return units > 0 && units > returnable;
 }
 
+// True if a refund of this test payment is pending, or stands and belongs to another act.
+bool has_test_refund(const Sale& sale, const Party& buyer, const Payment& payment,
+                     const CardTable& cards) {
+    if (payment.provider_id.empty()) return false;
+    const auto is_entered = [&payment](const Payment& one) {
+        return one.source == payment.provider_id && one.stands() &&
+               (one.act == 0 || one.act != payment.act);
+    };
+    const auto is_pending = [&payment](const CardCase& one) {
+        return one.payment == payment.provider_id && one.is_pending_refund();
+    };
+    return std::ranges::any_of(buyer.payments, is_entered) ||
+           std::ranges::any_of(cards.cases_of(sale.id), is_pending);
+}
+
 std::optional<OutcomeCode> refusal_to_undo(const Sale& sale, const PartOfAct& part, Side side,
                                            const BillingContext& context) {
     const Party& party = *part.party;
@@ -68,6 +83,11 @@ std::optional<OutcomeCode> refusal_to_undo(const Sale& sale, const PartOfAct& pa
         return OutcomeCode::invoice_full;
     }
     if (is_money_returned(sale, part, side, context.cards())) return OutcomeCode::refunded_since;
+    for (const std::size_t position : part.entries) {
+        if (has_test_refund(sale, party, party.entries(side)[position], context.cards())) {
+            return OutcomeCode::refunded_since;
+        }
+    }
     for (const InvoiceLine& line : part.lines) {
         if (const auto refusal = refusal_to_restore(sale, party, line)) return refusal;
         if (reduction_of(with_pending_refunds(sale, party, context.cards()), line) != 0) {
@@ -106,6 +126,7 @@ void undo_part(Sale& sale, const PartOfAct& part, Side side, const BillingContex
                                        .act = context.act()});
         pair_undo(sale, party, side, position, context);
         if (side == Side::consignor) continue;
+        if (!entry.provider_id.empty()) context.cards().stop_following(entry.provider_id);
         restore_discounts(party, entry.displaced_discounts);
         if (entry.method == PaymentMethod::other) remove_marks_since(sale, party, entry);
     }
@@ -123,7 +144,9 @@ OutcomeCode undo_act(Sale& sale, const UndoPayment& undo, const BillingContext& 
     const auto place = sale.ledger.find_entry(undo.payment);
     if (!place || place->side != undo.side) return OutcomeCode::no_such_payment;
     if (!place->entry().stands()) return OutcomeCode::payment_undone;
-    if (!place->entry().provider_id.empty()) return OutcomeCode::money_moved;
+    const std::string& provider_id = place->entry().provider_id;
+    const bool is_test = context.has_rules_of_0_8() && context.cards().is_test(provider_id);
+    if (!provider_id.empty() && !is_test) return OutcomeCode::money_moved;
     const std::vector<PartOfAct> parts = parts_of_act(sale.ledger, *place);
     for (const PartOfAct& part : parts) {
         if (const auto refusal = refusal_to_undo(sale, part, undo.side, context)) return *refusal;

@@ -57,7 +57,7 @@ void confirm_purchase(const Sale& sale, OrderId first, std::int64_t paid_units,
 void confirm_if_ticket_refund(const Sale& sale, Party& buyer, std::size_t position,
                               const RecordPayment& payment, const BillingContext& context) {
     if (payment.units >= 0 || payment.is_undo || !sends_confirmations(buyer, context)) return;
-    if (is_entry_of_dispute(sale, payment.provider_id, context)) return;
+    if (context.cards().is_dispute(sale.id, payment.provider_id)) return;
     if (!may_refund_tickets(sale, buyer, payment.reduces, context)) return;
     buyer.payments[position].is_mailed = context.has_acts();
     const PaymentId id = context.has_acts() ? buyer.id_of_entry(Side::buyer, position) : 0;

@@ -83,7 +83,6 @@ std::optional<OutcomeCode> refusal_to_hold(const Sale& sale, const std::vector<O
                                            const AccountTable& accounts, const CardTable& cards,
                                            std::int64_t unix_us) {
     const AccountNumber account = account_named(orders.front().bidder);
-    if (sale.details.is_rehearsal) return OutcomeCode::rehearsal;
     if (account == 0) return OutcomeCode::no_such_guest;
     if (cards.held_order_of(account, accounts) != nullptr) return OutcomeCode::order_held;
     const Units due = added_to_bill(sale, orders);

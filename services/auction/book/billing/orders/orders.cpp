@@ -186,7 +186,10 @@ std::optional<OutcomeCode> refusal_of_order(const Sale& sale, const PlaceOrder& 
     if (is_own && may_cost_more_than_seen(sale, wanted)) return OutcomeCode::price_changed;
     refusal = refusal_of_orderer(sale, orders, context.accounts);
     if (!refusal && wanted.is_prepaid()) {
-        refusal = refusal_to_hold(sale, orders, context.accounts, context.cards, context.unix_us);
+        refusal =
+            refuses_card(sale, wanted.is_live, context.rules_version)
+                ? OutcomeCode::rehearsal
+                : refusal_to_hold(sale, orders, context.accounts, context.cards, context.unix_us);
     }
     if (!refusal) refusal = refusal_of_units(sale, orders, wanted.is_once);
     if (!refusal && !fits_on_invoice(sale.ledger, orders)) refusal = OutcomeCode::invoice_full;
@@ -194,7 +197,8 @@ std::optional<OutcomeCode> refusal_of_order(const Sale& sale, const PlaceOrder& 
 }
 
 Outcome decide(Sale& sale, const PlaceOrder& wanted, const BillingContext& context) {
-    const OrderContext of_order{context.caller, context.accounts, context.cards(), context.unix_us};
+    const OrderContext of_order{context.caller, context.accounts, context.cards(), context.unix_us,
+                                context.rules_version};
     if (const auto refusal = refusal_of_order(sale, wanted, of_order)) return {.code = *refusal};
     if (const OrderId held = held_like(sale, wanted, context.accounts, context.cards())) {
         return {.code = OutcomeCode::accepted, .affected = held};

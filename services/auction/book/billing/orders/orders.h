@@ -18,6 +18,7 @@ struct OrderContext {
     const AccountTable& accounts;
     const CardTable& cards;
     std::int64_t unix_us;
+    std::uint8_t rules_version;
 };
 
 // Nothing if all of its orders can be placed.
