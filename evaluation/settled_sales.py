@@ -11,11 +11,13 @@ after each tenth, and exits with 1 if it grows above the limit. Needs libfaketim
 from __future__ import annotations
 
 import argparse
+import json
 import runpy
 import statistics
 import sys
 import tempfile
 import time
+import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -50,7 +52,14 @@ def settle_sale(url: str, lots: int) -> None:
         list(pool.map(bid, range(WRITERS)))
     write(f"{url}/api/sales/{sale}/close", {})
     write(f"{url}/api/sales/{sale}/invoices/issue", {})
-    write(f"{url}/api/settlement", {"auctions": ids, "paid": True})
+    invoices = f"{url}/api/sales/{sale}/invoices"
+    listing = urllib.request.Request(invoices + "?lines=0",
+                                     headers={"Authorization": f"Bearer {ADMIN_TOKEN}"})
+    with urllib.request.urlopen(listing, timeout=60) as answer:
+        bills = json.load(answer)["invoices"]
+    for bill in bills:
+        write(f"{invoices}/{bill['account']}/payments",
+              {"amount": bill["balance"], "method": "transfer"})
 
 
 def memory_mb(server: servers.Server) -> float:

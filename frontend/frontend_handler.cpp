@@ -7,6 +7,7 @@
 
 #include "common/base/text.h"
 #include "common/http/headers.h"
+#include "common/http/server/page_request.h"
 #include "common/http/server/proxied_requests.h"
 #include "common/http/server/request_guard.h"
 #include "common/http/tracing/trace.h"
@@ -141,6 +142,7 @@ void FrontendHandler::pass_on(const JSONRequest& request, const Responder& respo
     }
     name_client(request, outgoing.headers);
     if (is_proxied(request)) outgoing.headers.set(proxied_header, "1");
+    if (is_from_own_page(request)) outgoing.headers.set("Sec-Fetch-Site", "same-origin");
     outgoing.client = request.client();
     outgoing.caller = request.caller();
     outgoing.request_id = request.request_id();

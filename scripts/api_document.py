@@ -32,6 +32,7 @@ REFUSALS = {
     413: ("TooLarge", "The body is too large."),
     415: ("NotAnImage", "The body is not a picture in WebP or JPEG."),
     422: ("KeyReused", "The `Idempotency-Key` belongs to another request."),
+    428: ("NeedsIfMatch", "A browser that is signed in must send `If-Match`."),
     429: ("TooMany", "The caller has reached a limit on requests. Try again later."),
 }
 

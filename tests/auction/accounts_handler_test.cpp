@@ -19,11 +19,11 @@ TEST_CASE("a service can ask for the account of a caller") {
     s.post(s.make() + "/bid", R"({"amount":60})", ann);
     CHECK(s.send("GET", "/caller", "", ann)->body() ==
           R"({"access":"open","account":1,"role":"bidder","state":"active","limit":120.0,)"
-          R"("committed":60.0,"paddle":"1"})");
+          R"("paddle":"1","commitments":[{"currency":"","committed":60.0}],"committed":60.0})");
     CHECK(s.send("GET", "/caller", "", nobody)->body() == R"({"access":"open","account":null})");
     CHECK(s.send("GET", "/caller", "", testing::as_operator())->body() ==
           R"({"access":"open","account":0,"role":"operator","state":"active","limit":null,)"
-          R"("committed":0.0,"paddle":null})");
+          R"("paddle":null,"committed":0.0})");
     const Headers wrong{{caller_header, std::string(64, '0')}};
     CHECK(s.send("GET", "/caller", "", wrong)->header(error_header) == "unknown_credential");
     Service closed{AccessMode::accounts};
@@ -57,13 +57,12 @@ TEST_CASE("an operator creates accounts with links, changes them, and reads them
     CHECK(made->status() == 201);
     CHECK(made->body() ==
           R"({"accounts":[{"number":1,"role":"bidder","state":"active","limit":100.0,)"
-          R"("committed":0.0,"paddle":"1"},)"
+          R"("paddle":"1"},)"
           R"({"number":2,"role":"bidder","state":"active","limit":100.0,)"
-          R"("committed":0.0,"paddle":"2"}]})");
+          R"("paddle":"2"}]})");
     const auto changed = s.send("PATCH", "/accounts/2", R"({"role":"seller","limit":null})", house);
     CHECK(changed->body() ==
-          R"({"number":2,"role":"seller","state":"active","limit":null,"committed":0.0,)"
-          R"("paddle":"2"})");
+          R"({"number":2,"role":"seller","state":"active","limit":null,"paddle":"2"})");
     CHECK(s.send("PATCH", "/accounts/2", R"({"limit":0})", house)->status() == 200);
     CHECK(s.send("PATCH", "/accounts/3", "{}", house)->status() == 404);
     CHECK(s.post("/accounts", R"({"count":501})", house)->status() == 400);

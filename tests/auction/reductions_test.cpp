@@ -21,7 +21,7 @@ TEST_CASE("reductions: the refund of a gift lowers its appeal and the income") {
     }
     CHECK(g.pounds(g.item(GalaBook::appeal).total) == 100);
     const SaleReport report = report_of(g.sale_at(g.id));
-    CHECK(g.pounds(report.net_income()) == 0);
+    CHECK(g.pounds(report.sum_of(LineKind::discount)) == 0);
     CHECK(g.pounds(report.whole_income()) == 100);
     CHECK(g.pounds(g.book.accounts().commitments(1).in(g.id)) == 100);
     CHECK(g.balance() == 0);

@@ -510,9 +510,8 @@ describe('saved cards', () => {
   it('a charge of all cards leaves out a debt that a refund has opened', async () => {
     const sale = await newSale();
     const guest = await debtor(sale);
-    for (const amount of [100, -100]) {
-      await done('POST', `${guest.bill}/payments`, { amount, method: 'cash', undo: amount < 0 });
-    }
+    const paid = await done('POST', `${guest.bill}/payments`, { amount: 100, method: 'cash' });
+    await done('POST', `${sale}/payments/${paid.invoice.payments[0].id}/undo`, {});
     assert.equal((await get(`${sale}/charges/preview`)).total, 100, 'an undone slip is no refund');
     await done('POST', `${sale}/charges`, chargeOf(guest));
     await results(sale, ['succeeded']);
@@ -827,7 +826,8 @@ describe('saved cards', () => {
       });
       assert.equal((await api('POST', `${sale}/charges`, chargeOf(...guests))).code,
         'restore_unconfirmed');
-      await eventually(() => done('POST', '/cards/confirm_restore', {}), SLOW_MS);
+      await done('POST', '/restore/confirm', { desk_payments_entered: true });
+      await eventually(async () => assert.equal((await get('/cards/found')).state, 'done'), SLOW_MS);
       await done('POST', `${sale}/charges`, chargeOf(...guests));
       await results(sale, ['succeeded', 'amount_changed', 'succeeded']);
       assert.deepEqual(guests.map((one) => taken(one).length), [1, 1]);

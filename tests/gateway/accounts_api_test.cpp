@@ -112,8 +112,7 @@ TEST_CASE("a card's link signs a guest in, once, and the name is normalised") {
                {"role", "bidder"},
                {"state", "active"},
                {"limit", 100.0},
-               {"paddle", cards[4]["paddle"]},
-               {"committed", 0.0}});
+               {"paddle", cards[4]["paddle"]}});
     const auto again = site.send("POST", "/api/sign_in", {{"link", link}}, {});
     CHECK(again->status() == 410);
     CHECK(again->header("Gavel-Error") == "link_used");

@@ -37,6 +37,24 @@ DELIBERATE = [
     Deliberate("0.8", "Refunds",
                r"gateway POST /api/sales/ID/invoices/\w+/payments status: was 200, "
                r"is \{'status': 409, .*'gavel-error': 'needs_reduce_price'", oldest="0.4"),
+    *(Deliberate("0.8", "Undoing by amount", change, oldest="0.6") for change in (
+        r"gateway POST /api/sales/ID/(invoices/bob/payments|statements/sam/payouts) status: "
+        r"was (200|409), is \{'status': 400, .*'gavel-param': 'undo'",
+        r"OpenAPI (schemas New(Payment|Payout)|POST \S+/(payments|payouts) request \S+) \.undo: ")),
+    *(Deliberate("0.8", "One sum for each question", change) for change in (
+        r"gateway .*(\.report\.(net_)?income|\.items_total|\.counts\.expected): is missing",
+        r"gateway .*\.(account|accounts\[\])\.committed: is missing",
+        r"OpenAPI .*(\.report|schemas Report )\.(net_)?income: ",
+        r"OpenAPI .*(\.items_total|(\.counts|schemas DoorCounts )\.expected): ",
+        r"OpenAPI .*(\.account|\.accounts\[\]|schemas Account )\.committed: ")),
+    Deliberate("0.8", "Flags beside an invoice",
+               r"(gateway .* json|OpenAPI .* )\.(extended_payments|has_acts): is missing",
+               oldest="0.6"),
+    Deliberate("0.8", "The parameter `before`",
+               r"OpenAPI (parameters Before|GET /api/(transactions|\S+/deliveries) query before): ",
+               oldest="0.7"),
+    Deliberate("0.8", "Allowing charges after a restore",
+               r"(gateway|route|OpenAPI) POST /api/cards/confirm_restore\b", oldest="0.5"),
 
     # A falling price goes back by the time for which the folder was not open.
     Deliberate("0.8", "Outages", r"webhook message auction\.extended: is new: ", after_s=7_200),

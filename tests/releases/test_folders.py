@@ -5,6 +5,7 @@ There is a class for each folder, such as Folder_0_1_machine."""
 from __future__ import annotations
 
 import base64
+import collections
 import contextlib
 import functools
 import hashlib
@@ -376,6 +377,26 @@ class WithPeopleOfFirstMachine:
             gavel.stop()  # before the mail server ends
 
 
+class WithPayments:
+    def test_each_entry_of_the_desk_can_be_undone(self) -> None:
+        def standing(sale: str) -> list[dict]:
+            entries = send(gavel, request("GET", sale + "/payments", None, ADMIN)).json["payments"]
+            return [one for one in entries
+                    if not (one.get("provider_id") or one.get("undo") or one.get("undone"))]
+
+        codes = collections.Counter()
+        with self.open(10) as gavel:
+            gavel.start()
+            for listed in send(gavel, request("GET", "/api/sales", None, ADMIN)).json["sales"]:
+                sale = f"/api/sales/{listed['id']}"
+                for entry in reversed(standing(sale)):
+                    if entry in standing(sale):  # it may belong to an act that is undone already
+                        undo = request("POST", f"{sale}/payments/{entry['id']}/undo", {}, ADMIN)
+                        answer = send(gavel, undo)
+                        codes[answer.headers.get("gavel-error")] += 1
+        self.assertEqual(list(codes), [None], codes)
+
+
 class WithLapsedOrders:
     def test_a_buyer_whose_orders_have_lapsed_cannot_hold_another_on_that_day(self) -> None:
         [buyer] = [read["request"]["headers"] for read in self.reads("/api/me")
@@ -456,6 +477,8 @@ def add_classes():
                 bases.append(WithReceipts)
             if name in ("machine", "pruned", "backup"):
                 bases.append(WithBackups)
+            if release.name not in ("0.1", "0.2") and name == "machine":
+                bases.append(WithPayments)
             if release.name == "0.5" and name in ("machine", "pruned"):
                 bases += [WithTickets, WithEmailsAndNames]
             if (release.name, name) == ("0.5", "joined"):

@@ -257,6 +257,42 @@ class From07(Upgrade, RaftTest):
         post(f"/auctions/{lot['id']}/close")
         cluster.wait_equal_books()
 
+    def test_a_mark_that_has_paid_the_lot_of_a_sale_stays_until_it_is_taken_back(self):
+        gavel = self.unstarted_platform()
+        gavel.one.executable = self.previous
+        gavel.start()
+
+        def post(path, body=None, **headers):
+            return gavel.call("POST", "/api" + path, body or {}, {**OPERATOR, **headers})
+
+        def invoice():
+            return gavel.call("GET", f"/api/sales/{sale}/invoices/ann", None,
+                              OPERATOR).json["invoice"]
+
+        sale = post("/sales", {"name": "Gala", "currency": "EUR"}).json["sale"]["id"]
+        post(f"/sales/{sale}/open")
+        marks = []
+        for price in (20, 30):
+            lot = post("/auctions", {"sale_id": sale, "name": "Vase", "starting_bid": 1})
+            lot = lot.json["auction"]["id"]
+            gavel.bid(lot, "ann", price)
+            post(f"/auctions/{lot}/close")
+            marks.append({"auctions": [lot], "paid": True})
+            self.assert_answer(post("/settlement", marks[-1], **{"Idempotency-Key": str(price)}),
+                               200)
+
+        upgrade(gavel.one)
+        gavel.wait_ready()
+        self.assert_answer(post("/settlement", marks[0], **{"Idempotency-Key": "20"}), 200,
+                           {"changed": 1})
+        self.assert_answer(post("/settlement", marks[0]), 400)
+        self.assertEqual(invoice()["balance"], 0)
+        self.assert_answer(post(f"/sales/{sale}/payments/{invoice()['payments'][1]['id']}/undo"),
+                           200)
+        self.assertEqual(invoice()["balance"], 30)
+        self.assert_answer(post("/settlement", marks[0] | {"paid": False}), 200)
+        self.assertEqual(invoice()["balance"], 50)
+
     def test_a_superseded_cluster_continues_only_after_the_upgrade(self):
         cluster, leader, old, post = self.cluster_with_an_old_follower()
         lot = post("/auctions", name="Vase", starting_bid=1, duration_seconds=3600)["auction"]

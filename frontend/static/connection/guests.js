@@ -134,7 +134,7 @@ export async function findGuests(saleId, typed) {
   /** @type {Found['doubt']} */
   let doubt;
   if (guests.length > 0 && !isExact && !text.includes('@')) {
-    const hasSeats = page.counts?.expected !== undefined;
+    const hasSeats = page.counts?.arrived !== undefined;
     if (hasSeats && await fitsCompanion(saleId, guests, text)) doubt = 'companion';
     else if (guests.length === 1 && await isOffList(saleId, guests[0])) doubt = 'offList';
   }

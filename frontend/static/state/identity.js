@@ -267,7 +267,7 @@ function readMe(raw) {
     account: account === null ? null : {
       number: account.number, name: account.name ?? '', role: account.role,
       limit: amount(account.limit), paddle: account.paddle, merged: account.merged ?? [],
-      commitments: commitmentsOf(account),
+      commitments: account.commitments ?? [],
       for_bidding: account.for_bidding === true, guest_of: account.guest_of ?? [],
       sale_limits: account.sale_limits ?? [],
       card: account.card ?? null, may_consent: account.may_consent !== false,
@@ -275,13 +275,6 @@ function readMe(raw) {
       language: account.language,
     },
   };
-}
-
-// The server leaves the list out if the account has only bid on lots without a sale and a currency.
-function commitmentsOf({ commitments, committed }) {
-  const sums = Array.isArray(commitments) ? commitments : [{ currency: '', committed }];
-  return sums.filter((sum) => sum?.committed > 0)
-    .map((sum) => ({ sale_id: sum.sale_id, currency: sum.currency, committed: sum.committed }));
 }
 
 function readCreated() {

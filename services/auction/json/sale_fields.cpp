@@ -218,21 +218,16 @@ void write_admission(SaleWriter& out, const char*) {
     out.flag("has_paddles", out.sale.guests.has_paddles());
 }
 
-void write_item_sums(SaleWriter& out, const char*) {
-    Units total = 0;
+void write_item_counts(SaleWriter& out, const char*) {
     std::int64_t appeals = 0;
     std::int64_t tickets = 0;
     bool has_late_appeal = false;
     for (const auto& [id, item] : out.sale.items) {
-        total += item.total;
         appeals += item.details.is_appeal() ? 1 : 0;
         tickets += item.details.admits ? 1 : 0;
         has_late_appeal |= item.details.is_appeal() && item.details.is_available_after_close;
     }
     out.number("item_count", static_cast<std::int64_t>(out.sale.items.size()));
-    if (out.view.is_for_staff || out.sale.details.has_public_total()) {
-        append_units(out.begin("items_total"), total, out.sale.details.currency);
-    }
     out.number("appeal_count", appeals);
     out.number("ticket_count", tickets);
     if (tickets != 0) out.number("seats_taken", out.sale.seats_taken());
@@ -361,7 +356,7 @@ constexpr std::array all_sale_fields{
     resettable<&SaleDetails::pay_at_door, &EditSale::pay_at_door, &Field::flag,
                &SaleWriter::flag_if_set>("pay_at_door"),
     SaleField{"", write_admission},
-    SaleField{"", write_item_sums},
+    SaleField{"", write_item_counts},
     SaleField{"raised", write_raised},
     resettable<&Announcement::cover, &EditSale::cover, read_image_hash, &SaleWriter::image_or_null>(
         "cover"),

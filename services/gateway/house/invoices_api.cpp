@@ -6,6 +6,7 @@
 #include "common/base/text.h"
 #include "common/formats/qr_code.h"
 #include "common/http/client/forwarding.h"
+#include "common/http/server/page_request.h"
 #include "common/http/url.h"
 #include "services/contract/input.h"
 #include "services/gateway/accounts/credentials.h"
@@ -46,6 +47,15 @@ Task<Response> InvoicesAPI::read_payment_codes(JSONRequest request) {
 void InvoicesAPI::write(const JSONRequest& request, const Responder& respond) {
     const std::uint64_t sale_id = parse_id(request.path_parameter("sale_id")).value_or(0);
     writes_.send_body(request, path_after_api(request), sale_id, respond);
+}
+
+void InvoicesAPI::write_money(const JSONRequest& request, const Responder& respond) {
+    if (is_from_own_page(request) && !request.header("If-Match")) {
+        throw HTTPError({428, "needs_if_match"},
+                        "no money was recorded, because the page has not said which state of the "
+                        "bill it shows (If-Match); check the balance, and try again");
+    }
+    write(request, respond);
 }
 
 void InvoicesAPI::take_stripe_message(const JSONRequest& request, const Responder& respond) {

@@ -21,6 +21,9 @@ class InvoicesAPI {
     Task<Response> read_payment_codes(JSONRequest request);
     // Honours If-Match.
     void write(const JSONRequest& request, const Responder& respond);
+    // For payments, refunds and payouts. A person enters these for the bill on her screen, which
+    // another desk may have settled since, so a page must send If-Match.
+    void write_money(const JSONRequest& request, const Responder& respond);
     // The auction service has the secret, and checks the signature.
     void take_stripe_message(const JSONRequest& request, const Responder& respond);
 

@@ -43,8 +43,7 @@ Response not_to_be_stored(Response answer) {
     return answer;
 }
 
-// For the lists whose services call their cursor `before`. The gateway translates `after`, so that
-// a service of an earlier release understands it, too.
+// For the lists whose services call their cursor `before`.
 JSONRequest with_after_as_before(JSONRequest request) {
     if (const auto after = request.query_number("after", INT64_MAX)) {
         const std::string path(request.path());

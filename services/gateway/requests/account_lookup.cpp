@@ -27,7 +27,6 @@ std::optional<CallerAccount> parse_caller(const json& answer) {
     caller.is_consignor = answer.value("is_consignor", false);
     caller.origin = answer.value("origin", std::uint64_t{0});
     caller.limit = answer.at("limit");
-    caller.committed = answer.at("committed");
     caller.secret_bids = answer.value("secret_bids", json());
     caller.details = members(
         answer, {"commitments", "paddle", "merged", "guest_of", "card", "may_consent",
@@ -55,8 +54,7 @@ json CallerAccount::to_json() const {
     json account{{"number", number},
                  {"role", to_string(role)},
                  {"state", to_string(state)},
-                 {"limit", limit},
-                 {"committed", committed}};
+                 {"limit", limit}};
     account.update(details);
     if (is_for_bidding) account["for_bidding"] = true;
     return account;

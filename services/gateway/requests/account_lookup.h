@@ -21,9 +21,8 @@ struct CallerAccount {
     bool has_limit_in_sale = false;  // by a guest list, and above 0
     bool is_consignor = false;       // in a sale
     std::uint64_t origin = 0;        // of the credential; see contract/person.h
-    // Numbers for clients, as the auction service renders them.
+    // A number for clients, as the auction service renders it.
     nlohmann::json limit = nullptr;  // null: any amount
-    nlohmann::json committed = 0.0;
     // Those of `commitments`, `paddle`, `merged` and `guest_of` that the account has.
     nlohmann::json details = nlohmann::json::object();
     nlohmann::json secret_bids = nullptr;  // for GET /api/me; null if there are none

@@ -19,7 +19,7 @@ std::optional<SaleTotals> totals_in(const ServiceResult& result) {
     JSONMembers members(totals.members);
     // During an upgrade, the auction service may not send all of these members.
     for (const char* name : {"id", "state", "lot_count", "open_lots", "live_lots", "on_block",
-                             "total", "item_count", "items_total", "raised"}) {
+                             "total", "item_count", "raised"}) {
         const auto value = sale->find(name);
         if (value != sale->end()) members.begin(name) += json_text(*value);
     }

@@ -361,9 +361,18 @@ scenario('a clerk bids for a guest, reminds winners and takes the payment', asyn
   const { page, sale, dialog } = dashboard;
   const { winners } = await operator.request('GET', '/api/settlement');
   const auctions = winners.filter(({ bidder }) => bidder)
-    .flatMap(({ lots }) => lots.map((lot) => lot.auction_id));
+    .flatMap(({ lots }) => lots.filter((lot) => !lot.sale_id).map((lot) => lot.auction_id));
   if (auctions.length > 0) {
     await operator.request('POST', '/api/settlement', { auctions, paid: true });
+  }
+  const saleIds = winners.flatMap(({ lots }) => lots.flatMap((lot) => lot.sale_id ?? []));
+  for (const id of new Set(saleIds)) {
+    const { invoices } = await operator.request('GET', `/api/sales/${id}/invoices`);
+    for (const { bidder, balance } of invoices.filter((one) => one.balance > 0)) {
+      await operator.request('POST',
+        `/api/sales/${id}/invoices/${encodeURIComponent(bidder)}/payments`,
+        { amount: balance, method: 'transfer' });
+    }
   }
   const [rita, noah] = [await signUp('Rita', 'rita@example.org'), await operator.invite('Noah')];
   await sellTo([noah, rita], 'Mirror');

@@ -95,7 +95,7 @@ class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, HealthSteps, 
             self._with_key("/api/restore/confirm", {"next_number": 20, "extend_seconds": 0,
                                                     "desk_payments_entered": False}, ADMIN)
         wait_for(lambda: not is_searching(), 30, "the payments at Stripe are read")
-        self._with_key("/api/cards/confirm_restore", {}, ADMIN)
+        self._with_key("/api/restore/confirm", {"desk_payments_entered": True}, ADMIN)
         self._bids("old open", dan=20)
 
     def last_day(self, working: Receiver, failing: Receiver, mail: MailServer,

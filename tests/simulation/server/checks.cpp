@@ -388,11 +388,15 @@ void Log::check_accounts() const {
     for (const auto& account : world_.accounts()->all()) {
         const std::string name = name_of_account(account.number);
         const auto sum = sums.find(name);
-        const double committed = sum == sums.end() ? 0 : static_cast<double>(sum->second);
-        const json expected{
-            {"number", account.number}, {"paddle", std::to_string(account.number)},
-            {"role", "seller"},         {"state", "active"},
-            {"limit", nullptr},         {"committed", committed / Money::units_per_whole}};
+        json expected{{"number", account.number},
+                      {"paddle", std::to_string(account.number)},
+                      {"role", "seller"},
+                      {"state", "active"},
+                      {"limit", nullptr}};
+        if (sum != sums.end() && sum->second != 0) {
+            const double committed = static_cast<double>(sum->second) / Money::units_per_whole;
+            expected["commitments"].push_back({{"currency", ""}, {"committed", committed}});
+        }
         const auto shown = world_.ask_owner("/accounts/" + std::to_string(account.number));
         if (!shown) return;
         if (parse_json(shown->body) != expected) {

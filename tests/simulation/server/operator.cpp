@@ -104,7 +104,8 @@ void Operator::settle_lots() {
                         write(offers + (accepts ? "/accept" : "/decline"), bidder);
                     });
                 } else if (world_.queue().happens(0.02)) {
-                    write("/settlement", {{"auctions", {id}}, {"paid", true}});
+                    const char* const mark = lot.contains("sale_id") ? "collected" : "paid";
+                    write("/settlement", {{"auctions", {id}}, {mark, true}});
                 }
             }
         }

@@ -24,7 +24,7 @@ class Operator {
     void set_key_batch(std::int64_t keys);
     // Uploads the images of lots, one after the other.
     void upload_images();
-    // Offers lots to the next bidders, accepts most offers for them, and marks other lots as paid.
+    // Offers lots to the next bidders, accepts most offers for them, and marks other lots.
     void settle_lots();
 
   private:

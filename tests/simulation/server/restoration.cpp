@@ -196,7 +196,7 @@ class Restoration {
             world_.report(Check::charges_are_agreed,
                           "a charge needs no confirmation of the restore");
         }
-        demand(node_, {"POST", "/cards/confirm_restore", "{}"});
+        write("POST", "/restore/confirm", {{"desk_payments_entered", true}});
         const json status = body_of(node_, {"GET", "/cards"});
         for (const json& one : status.at("unassigned")) {
             if (one.at("amount") != charged_amount) continue;

@@ -36,7 +36,7 @@ void Treasurer::act() {
     const std::string statement = "/sales/" + id + "/statements/" + Organiser::consignor;
     read_report(id);
     if (!next_parcel_.invoice.empty() && queue.happens(0.8)) return continue_parcel();
-    if (!acts_.empty() && queue.happens(0.1)) return undo_act();
+    if (!acts_.empty() && queue.happens(0.15)) return undo_act();
     if (queue.happens(0.25)) return order(id);
     if (queue.happens(0.2)) return choose_delivery(id, invoice);
     const std::int64_t choice = queue.random(20);
@@ -138,18 +138,13 @@ void Treasurer::skip_numbers() {
     });
 }
 
-// No two payments of a party have the same amount. Some entries undo the one before them.
+// No two payments of a party have the same amount.
 void Treasurer::pay(const std::string& target, bool is_refund) {
     const auto count = static_cast<std::int64_t>(writer_.writes());
-    const std::vector<std::int64_t>& earlier = paid_cents_[target];
-    const bool is_undo = !earlier.empty() && count % 7 < 2;
-    const std::int64_t fresh = is_refund ? -1 - count : 200 + count;
-    const std::int64_t cents = is_undo ? -earlier.back() : fresh;
+    const std::int64_t cents = is_refund ? -1 - count : 200 + count;
     json payment{{"amount", static_cast<double>(cents) / 100}, {"method", "cash"}};
     std::string other_target;
-    if (is_undo) {
-        payment["undo"] = true;
-    } else if (is_refund) {
+    if (is_refund) {
         payment["reduce_price"] = count % 2 == 0;
     } else if (target.ends_with("/payouts")) {
         payment["advance"] = count % 2 == 0;
@@ -168,10 +163,6 @@ void Treasurer::pay(const std::string& target, bool is_refund) {
         if (!other_target.empty()) targets.push_back(other_target);
         for (const std::string& one : targets) paid_cents_[one].push_back(cents);
         ++world_.statistics().workload["payments"];
-        if (is_undo) {
-            undone_.emplace(target, -cents);
-            return;
-        }
         const std::string sale = target.substr(0, target.find('/', std::string("/sales/").size()));
         const bool is_payout = answer.contains("statement");
         for (const json& entry :
@@ -183,14 +174,10 @@ void Treasurer::pay(const std::string& target, bool is_refund) {
     });
 }
 
-// An entry of the act may have been undone by its amount before.
 void Treasurer::undo_act() {
     const Act act = acts_[static_cast<std::size_t>(world_.queue().random(std::ssize(acts_)))];
     writer_.write("POST", act.undo_target, json::object(), [act, this](const json&) {
-        for (const std::string& target : act.targets) {
-            if (undone_.emplace(target, act.cents).second)
-                paid_cents_[target].push_back(-act.cents);
-        }
+        for (const std::string& target : act.targets) paid_cents_[target].push_back(-act.cents);
     });
 }
 
@@ -205,14 +192,11 @@ void Treasurer::read_report(const std::string& sale_id) {
                 });
 }
 
-// buyers' totals = consignors' totals + the house's income + tax + free lines
+// buyers' totals = consignors' totals + the house's income + tax + shipping + charges
 void Treasurer::check_report(const json& report) const {
     ++world_.statistics().checks;
     std::int64_t rest = cents_of(report["total"]) - cents_of(report["consignors"]["total"]);
-    for (const char* part :
-         {"income", "donation", "shipping", "charge", "discount", "item", "gift"}) {
-        rest -= cents_of(report[part]);
-    }
+    for (const char* part : {"whole_income", "shipping", "charge"}) rest -= cents_of(report[part]);
     for (const json& rate : report["taxes"]) rest -= cents_of(rate["tax"]);
     std::int64_t ordered = cents_of(report["item"]) + cents_of(report["gift"]);
     for (const json& item : report["items"]) {
@@ -318,10 +302,7 @@ void Treasurer::check_statement_numbers(const std::vector<std::uint64_t>& number
 
 void Treasurer::check_payments(const std::string& target, const json& payments) const {
     std::vector<std::int64_t> shown;
-    for (const json& payment : payments) {
-        // The others come from the operator's marks.
-        if (payment["method"] == "cash") shown.push_back(cents_of(payment["amount"]));
-    }
+    for (const json& payment : payments) shown.push_back(cents_of(payment["amount"]));
     const auto made = paid_cents_.find(target);
     const auto expected = made == paid_cents_.end() ? std::vector<std::int64_t>() : made->second;
     if (shown == expected) return;

@@ -67,7 +67,6 @@ class Treasurer {
     std::map<std::string, std::vector<std::string>> trackings_;    // by invoice
     std::set<std::string> delivering_sales_;
     std::vector<Act> acts_;
-    std::set<std::pair<std::string, std::int64_t>> undone_;  // as in `paid_cents_`
     NextParcel next_parcel_;
     Jumps next_numbers_;
     std::set<std::uint64_t> skipped_through_;

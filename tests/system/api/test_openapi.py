@@ -450,13 +450,12 @@ class Walk(SystemTest):
         for path in (one + "/items", item, item + "/orders", one + "/open_work", one + "/guests"):
             self.walk("GET", path, 200, **seat)
         paper, own = one + "/invoices/{account}", {**sale, "account": guest.number}
-        for slip in ({"amount": 5}, {"amount": -5, "undo": True}):
-            self.walk("POST", paper + "/payments", 200, {**slip, "method": "cash"}, **own)
-        entry = self.walk("POST", paper + "/payments", 200, {"amount": 6, "method": "card"},
-                          **own).json["invoice"]["payments"][-1]
-        for status in 200, 409:
-            self.walk("POST", one + "/payments/{payment_id}/undo", status, {},
-                      payment_id=entry["id"], **sale)
+        for method in "cash", "card":
+            entry = self.walk("POST", paper + "/payments", 200, {"amount": 6, "method": method},
+                              **own).json["invoice"]["payments"][-1]
+            for status in 200, 409:
+                self.walk("POST", one + "/payments/{payment_id}/undo", status, {},
+                          payment_id=entry["id"], **sale)
         self.walk("GET", one + "/card_payments", 200, **sale)
         self.walk("POST", paper + "/payments", 200,
                   {"amount": 111, "method": "cash", "donation": 1,
@@ -668,7 +667,6 @@ class Walk(SystemTest):
                  10, "the decline")
         self.walk("GET", charges + "/preview", 200, **sale)
         self.walk("POST", charges + "/give_up", 409, {"force": True}, **sale)
-        self.walk("POST", "/api/cards/confirm_restore", 200)
         self.walk("GET", "/api/restore", 200)
         self.walk("POST", "/api/restore/confirm", 200, {})
         self.walk("POST", "/api/restore/list", 200)

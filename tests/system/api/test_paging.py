@@ -97,7 +97,7 @@ class EveryList(PagingTest):
         self.run_command("restore", "--no-wait", str(self.folder / "saved"))
         self.gavel.start()
         wait_for(lambda: self.ask("GET", "/cards/found")["state"] == "done", 40, "the search")
-        self.ask("POST", "/cards/confirm_restore", {})
+        self.ask("POST", "/restore/confirm", {"desk_payments_entered": True})
 
     def charge(self, guests: list[Person], amount: float) -> None:
         path = f"/sales/{self.gala}/charges"

@@ -165,8 +165,7 @@ class Evening:
         [party] = self.ask("GET", f"/sales/{self.sale}/door?q=priya")["parties"]
         self.assertEqual((party["name"], party["has_card"]), ("Bea", True))
         arrival = ("POST", f"/sales/{self.sale}/arrivals", {"account": party["account"]})
-        self.assertEqual(self.ask(*arrival)["counts"],
-                         {"expected": 3, "arrived": 3, "coming": 3, "here": 3})
+        self.assertEqual(self.ask(*arrival)["counts"], {"arrived": 3, "coming": 3, "here": 3})
         self.ask(*arrival, 409)
         self.ask("POST", f"/auctions/{self.lot}/bid", {"amount": 65}, person=self.bea)
 

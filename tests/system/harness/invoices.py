@@ -67,6 +67,14 @@ class InvoicesTest(SystemTest):
         body = {"amount": amount, "method": method, **decision}
         return self.ask("POST", path + "/payments", body)["invoice"]
 
+    def undo_last(self, path: str, status: int = 200) -> dict:
+        """Undoes the newest entry of an invoice or statement."""
+        answer = self.ask("GET", path)
+        entries = answer["invoice"]["payments"] if "invoice" in answer else \
+            answer["statement"]["payouts"]
+        sale = path.rsplit("/", 2)[0]
+        return self.ask("POST", f"{sale}/payments/{entries[-1]['id']}/undo", {}, status)
+
     def papers(self, sale: str) -> list[dict]:
         """All invoices, all statements, and the report."""
         return [self.ask("GET", f"/sales/{sale}/{name}")

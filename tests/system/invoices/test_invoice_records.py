@@ -121,7 +121,7 @@ class Archive(RecordsTest):
         self.assertEqual(self.ask("GET", "/settlement"), settlement)
         self.correct(self.lamp, "award", bidder=self.ann.name, price=1350)
         self.assert_has(self.issue(self.anns)["documents"][-1], number=3, total=118)
-        self.ask("POST", "/settlement", {"auctions": [self.lamp], "paid": True})
+        self.pay(self.anns, self.invoice(self.anns)["balance"])
         self.assert_has(self.invoice(self.anns), paid=1678, balance=0)
 
 

@@ -344,14 +344,15 @@ class InvoiceSums(SystemTest):
         statements = [books.statement(consignor) for consignor in CONSIGNORS]
         consignors = {name: sum(one[name] for one in statements) for name in statements[0]}
         income = sums["premium"] + consignors["commission"] + sums["hammer"] - consignors["hammer"]
-        income += consignors["charges"]
+        passed_on = ("shipping", "charge")
+        income += consignors["charges"] + sum(sums[kind] for kind in FREE_LINES
+                                              if kind not in passed_on)
         paid = sum(books.paid[buyer] for buyer in BUYERS)
-        self.assert_sums(report, {**sums, "income": income, "paid": paid,
-                                  "net_income": income + sums["discount"]})
+        self.assert_sums(report, {**sums, "whole_income": income, "paid": paid})
         self.assert_sums(report["consignors"], consignors)
-        self.assertEqual(report["total"], report["consignors"]["total"] + report["income"] +
+        self.assertEqual(report["total"], report["consignors"]["total"] + report["whole_income"] +
                          sum(row["tax"] for row in report["taxes"]) +
-                         sum(report[kind] for kind in FREE_LINES))
+                         sum(report[kind] for kind in passed_on))
 
     def test_random_sales_agree_with_an_independent_calculation(self) -> None:
         chance = self.seeded()

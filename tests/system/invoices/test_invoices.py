@@ -103,7 +103,8 @@ class Sums(OneHouseTest):
         self.pay(anns, 660, "card")
         self.ask("POST", bobs + "/payouts", {"amount": 1097.6, "method": "transfer"})
         report = self.ask("GET", f"/sales/{gala}/report")["report"]
-        self.assert_has(report, total=1560, balance=0, income=364.5, cash=900, open_balances=[])
+        self.assert_has(report, total=1560, balance=0, whole_income=389.5, cash=900,
+                        open_balances=[])
         self.assertIn({"percent": 20, "net": 364.5, "tax": 72.9}, report["taxes"])
         self.assertEqual([list(row.values()) for row in report["methods"][:3]],
                          [["cash", 1000, 100, 0, 900], ["card", 660, 0, 0, 660],
@@ -192,7 +193,7 @@ class Sums(OneHouseTest):
         self.ask("PATCH", sale, {"fees": {**FEES, "premium": [{"percent": 15}]}})
         self.assert_has(self.invoice(self.anns), total=118, balance=94)
 
-    def test_a_discount_lowers_the_net_income_and_goes_with_its_lot(self) -> None:
+    def test_a_discount_lowers_the_income_and_goes_with_its_lot(self) -> None:
         lot = self.sold(self.gala, self.ann, 100)
         self.ask("POST", self.anns + "/lines", {"kind": "discount", "amount": 30, "tax_percent": 0})
         report = self.ask("GET", f"/sales/{self.gala}/report")["report"]
@@ -200,7 +201,7 @@ class Sums(OneHouseTest):
         self.correct(lot, "void_result")
         self.assert_has(self.invoice(self.anns), total=0, balance=0, lines=[])
         self.assert_has(self.issue(self.anns)["documents"][1], total=-94)
-        self.assert_has(report, income=120, net_income=90)
+        self.assert_has(report, whole_income=90, income=None, net_income=None)
 
     def test_a_refund_can_reduce_the_price_and_its_tax(self) -> None:
         self.sold(self.gala, self.ann, 100)
@@ -296,17 +297,20 @@ class Desk(OneHouseTest):
                              self.ask("POST", path, body, 200, key))
         self.assert_has(self.invoice(self.anns), total=130, paid=125)
 
-    def test_the_settlement_is_a_view_of_the_invoices_and_a_mark_names_its_payer(self) -> None:
+    def test_the_settlement_shows_the_invoices_and_a_mark_pays_no_lot_of_a_sale(self) -> None:
         lamp, vase = (self.sold(self.gala, self.ann, 100, lot_number=number)
                       for number in ("7", "12A"))
         self.ask("PUT", f"/accounts/{self.ann.number}/email", {"email": "ann@example.org"}, 204)
-        mark = {"auctions": [vase], "paid": True}
-        refused = self.gavel.call("POST", "/api/settlement", {**mark, "bidder": self.bob.name},
-                                  OPERATOR)
-        self.assertEqual((refused.status, refused.code), (409, "other_winner"))
+        plain = self.ask("POST", "/auctions", {"name": "Mug", "starting_bid": 1}, 201)
+        plain = plain["auction"]["id"]
+        self.ask("POST", f"/auctions/{plain}/bid", {"amount": 5}, 200, self.bob.headers)
+        self.ask("POST", f"/auctions/{plain}/close")
+        refusal = self.ask("POST", "/settlement", {"auctions": [plain, vase], "paid": True}, 400)
+        self.assertIn(f"POST /api/sales/{self.gala}/invoices/<account>/payments", refusal["error"])
         self.assert_has(self.invoice(self.anns), payments=[])
-        self.ask("POST", "/settlement", {**mark, "bidder": self.ann.name})
-        self.assert_has(self.invoice(self.anns)["payments"][0], amount=124, method="other")
+        self.assert_has(self.ask("POST", "/settlement", {"auctions": [plain], "paid": True}),
+                        changed=1)
+        self.pay(self.anns, 124)
         self.pay(self.anns, 24)
         query = f"/settlement?sale_id={self.gala}"
         [winner] = self.ask("GET", query)["winners"]
@@ -316,10 +320,8 @@ class Desk(OneHouseTest):
         self.assertEqual(head, ["lot", "title", "winner", "name", "amount", "currency", "paid",
                                 "collected", "lot_number", "email", "paddle"])
         self.assertEqual([(row[0], bool(row[6]), *row[8:10]) for row in rows],
-                         [(lamp, False, "7", "ann@example.org"),
-                          (vase, True, "12A", "ann@example.org")])
-        self.ask("POST", "/settlement", {**mark, "paid": False})
-        self.assert_has(self.invoice(self.anns), paid=24, balance=224)
+                         [(lamp, True, "7", "ann@example.org"),
+                          (vase, False, "12A", "ann@example.org")])
 
     def test_a_mark_for_the_first_winner_is_refused_after_an_accepted_offer(self) -> None:
         lot = self.open_lot(self.gala)
@@ -329,8 +331,10 @@ class Desk(OneHouseTest):
         self.issue(self.anns)
         self.ask("POST", f"/auctions/{lot}/offer", {"bidder": self.bob.name})
         self.ask("POST", f"/auctions/{lot}/offer/accept", {}, 200, self.bob.headers)
-        self.ask("POST", "/settlement", {"auctions": [lot], "paid": True, "bidder": self.ann.name},
-                 409)
+        refused = self.gavel.call("POST", "/api/settlement",
+                                  {"auctions": [lot], "collected": True, "bidder": self.ann.name},
+                                  OPERATOR)
+        self.assertEqual((refused.status, refused.code), (409, "other_winner"))
         self.assert_has(self.invoice(self.bobs), total=62, balance=62)
         self.assert_has(self.issue(self.anns)["documents"][1], kind="credit_note", total=-124)
 
@@ -407,7 +411,7 @@ class Privacy(OneHouseTest):
                 ("POST", own + "/payments", {"amount": 124, "method": "cash"}),
                 ("POST", own + "/issue", {}), ("POST", own + "/replace", {}),
                 ("POST", statement_path(self.gala, clerk) + "/issue", {}),
-                ("POST", "/settlement", {"auctions": [consigned, won], "paid": True}),
+                ("POST", "/settlement", {"auctions": [consigned, won], "collected": True}),
                 *(("POST", f"/auctions/{lot}/corrections", award) for lot in (won, consigned))):
             answer = self.gavel.call(method, "/api" + path, body, clerk.headers)
             self.assertEqual((answer.status, answer.code), (403, "own_invoice"), path)
@@ -439,8 +443,8 @@ class Privacy(OneHouseTest):
             stream.snapshot()
             self.ask("POST", path + "/lines", {"kind": "donation", "amount": 7})
             self.issue(path)
-            self.pay(path, 31)
-            self.ask("POST", "/settlement", {"auctions": [lot], "paid": True, "collected": True})
+            self.pay(path, 131)
+            self.ask("POST", "/settlement", {"auctions": [lot], "collected": True})
             self.assert_has(self.invoice(path), account=None, paid=131, balance=0)
             self.assertEqual(public(), before)
             self.ask("GET", path, None, 401, {})

@@ -28,8 +28,8 @@ class LineRefunds(ItemsTest):
         self.pay(self.anns, 1000)
         self.refund(self.anns, 900, reduce_price=True)
         self.assert_has(self.ask("GET", appeal)["item"], total=100, count=1)
-        self.assert_has(self.ask("GET", f"/sales/{self.gala}")["sale"], items_total=100)
-        self.assert_has(self.report(), gift=100, net_income=0, whole_income=100)
+        self.assert_has(self.ask("GET", f"/sales/{self.gala}")["sale"]["raised"], gifts=100)
+        self.assert_has(self.report(), gift=100, discount=0, whole_income=100)
 
     def test_two_of_five_seats_are_returned(self) -> None:
         self.ask("PATCH", f"/accounts/{self.ann.number}", {"name": "Ann"})

@@ -4,18 +4,20 @@
 from __future__ import annotations
 
 import hmac
+import itertools
 import json
 import re
 import shutil
 import subprocess
 from datetime import date
+from typing import Mapping
 
 from harness.accounts import ACCOUNTS, people, sign_in, with_token
 from harness.fake_stripe import fake_stripe
 from harness.gala import GalaTest
 from harness.gavel_process import OPERATOR, ROOT, clean_environment, die_with_the_test, free_port
 from harness.health import wait_verdict
-from harness.http_client import call
+from harness.http_client import HOST, call
 from harness.invoices import InvoicesTest, ItemsTest, invoice_path, statement_path
 from harness.machines import MachinesTest
 from harness.mail_server import link_in, text_of
@@ -165,13 +167,13 @@ class CashBoxes(GalaTest):
 
     def test_an_undo_is_no_refund_and_lowers_the_sum_of_its_entry(self) -> None:
         self.sold(self.gala, self.ann, 100, seller=self.cy.name)
-        undo = {"amount": -100, "method": "cash", "undo": True}
-        for path, option in ((invoice_path(self.gala, self.ann) + "/payments", "reduce_price"),
-                             (statement_path(self.gala, self.cy) + "/payouts", "advance")):
-            self.ask("POST", path, {"amount": 100, "method": "cash"})
-            self.assertIn(option, self.ask("POST", path, {**undo, option: True}, 400)["error"])
-            self.ask("POST", path, undo)
-            self.assertIn("no entry", self.ask("POST", path, undo, 409)["error"])
+        for paper, entries in ((invoice_path(self.gala, self.ann), "/payments"),
+                               (statement_path(self.gala, self.cy), "/payouts")):
+            self.ask("POST", paper + entries, {"amount": 100, "method": "cash"})
+            by_amount = {"amount": -100, "method": "cash", "undo": True}
+            self.assertIn("undo", self.ask("POST", paper + entries, by_amount, 400)["error"])
+            self.undo_last(paper)
+            self.undo_last(paper, 409)
         rows = self.ask("GET", f"/sales/{self.gala}/payments")["payments"]
         self.assertEqual([(row["kind"], "undone" in row, "undo" in row) for row in rows],
                          [("payment", True, False), ("payment", False, True),
@@ -183,7 +185,7 @@ class CashBoxes(GalaTest):
         path = invoice_path(self.gala, self.ann) + "/payments"
         self.ask("POST", path, {"amount": 25, "method": "cash"})
         self.ask("POST", path, {"amount": 25, "method": "cash"}, 200, self.clerk.headers)
-        self.ask("POST", path, {"amount": -25, "method": "cash", "undo": True})
+        self.undo_last(invoice_path(self.gala, self.ann))
         self.assertEqual([(row["by"], row["net"]) for row in self.clerks()],
                          [("#0", 25), (self.clerk.name, 0)])
 
@@ -192,6 +194,65 @@ class CashBoxes(GalaTest):
         self.ask("GET", path, None, 403, self.ann.headers)
         for name in "method", "channel", "by":
             self.assertIn(name, self.ask("GET", f"{path}?{name}=x", None, 400)["error"])
+
+
+class FromPage(InvoicesTest):
+    """A page sends its cookie, an Origin and a key. These are the requests of a checkout that
+    records a donation or a second bill apart from the payment, as that of release 0.7 does."""
+
+    def setUp(self) -> None:
+        self.gavel = self.platform()
+        self.ann, self.bob = people(self.gavel, 2)
+        [self.clerk] = people(self.gavel, 1, "clerk")
+        self.gala = self.sale(fees={})
+        self.sold(self.gala, self.ann, 92, seller=self.bob.name)
+        self.anns = invoice_path(self.gala, self.ann)
+        self.keys = itertools.count()
+
+    def tag(self, paper: str) -> str:
+        return self.gavel.call("GET", "/api" + paper, None, self.clerk.headers).headers["etag"]
+
+    def send(self, path: str, body: dict, tag: str | None = None, service: str = "frontend",
+             credential: Mapping[str, str] | None = None) -> tuple[int, str | None]:
+        headers = {**(credential or self.clerk.headers), **({"If-Match": tag} if tag else {}),
+                   "Origin": f"http://{HOST}:{self.gavel.ports[service]}",
+                   "Idempotency-Key": f"key-{next(self.keys)}"}
+        answer = self.gavel.call("POST", "/api" + path, body, headers, service=service)
+        return answer.status, answer.headers.get("gavel-error")
+
+    def test_two_desks_cannot_take_the_same_rounded_payment(self) -> None:
+        donation, payment = {"kind": "donation", "amount": 8}, {"amount": 100, "method": "cash"}
+        seen = self.tag(self.anns)
+        self.assertEqual(self.send(self.anns + "/lines", donation, seen), (200, None))
+        self.assertEqual(self.send(self.anns + "/lines", donation, seen), (412, "changed"))
+        self.assertEqual(self.send(self.anns + "/payments", payment, self.tag(self.anns)),
+                         (200, None))
+        self.sold(self.gala, self.ann, 150)  # now the balance alone would admit the payment again
+        for service in "frontend", "gateway":
+            self.assertEqual(self.send(self.anns + "/payments", payment, service=service),
+                             (428, "needs_if_match"))
+        self.assert_has(self.invoice(self.anns), total=250, paid=100)
+
+    def test_each_part_of_a_payment_for_two_bills_needs_the_state_that_was_seen(self) -> None:
+        self.sold(self.gala, self.bob, 50)
+        for paper, amount in ((invoice_path(self.gala, self.bob), 50), (self.anns, 92)):
+            seen, payment = self.tag(paper), {"amount": amount, "method": "cash"}
+            self.assertEqual(self.send(paper + "/payments", payment, seen), (200, None))
+            self.ask("POST", paper + "/lines", {"kind": "charge", "amount": 100})
+            self.assertEqual(self.send(paper + "/payments", payment, seen), (412, "changed"))
+            self.assert_has(self.invoice(paper), paid=amount)
+
+    def test_refunds_and_payouts_need_it_too_but_a_program_does_not(self) -> None:
+        [operator] = people(self.gavel, 1, "operator")
+        cash = {"amount": 5, "method": "cash"}
+        for path, body in ((self.anns + "/payments", {**cash, "amount": -5}),
+                           (self.anns + "/refunds", {"amount": 5}),
+                           (statement_path(self.gala, self.bob) + "/payouts", cash)):
+            self.assertEqual(self.send(path, body, credential=operator.headers),
+                             (428, "needs_if_match"))
+        self.ask("POST", self.anns + "/payments", cash, 200, self.clerk.headers)
+        token = with_token(self.gavel, operator).headers
+        self.assertEqual(self.send(self.anns + "/payments", cash, credential=token), (200, None))
 
 
 class Parties(ItemsTest):
@@ -304,8 +365,8 @@ class Providers(InvoicesTest):
         self.sold(trial, self.ann, 5)
         for amount in (5, -5):
             self.pay(invoice_path(trial, self.ann), amount)
-        for paid in (True, False):
-            self.ask("POST", "/settlement", {"auctions": [self.lamp], "paid": paid})
+        for amount in (124, -124):
+            self.pay(self.anns, amount)
         self.ask("PATCH", f"/accounts/{self.ann.number}", {"name": "Ann"})  # for her receipt
         self.ask("POST", self.anns + "/lines", {"kind": "donation", "amount": 50})
         self.issue(self.anns)

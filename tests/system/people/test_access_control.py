@@ -205,11 +205,13 @@ class Secrets(HouseTest):
         ann, boss = self.one(limit=1000), self.one("operator")
         self.bid(ann, self.lot(proxy=True, currency="EUR"), max_amount=300)
         self.bid(ann, self.lot(format="sealed_first_price", currency="EUR"), amount=400)
-        self.assertEqual(self.me(ann)["committed"], 700)
+        self.assertEqual(self.me(ann)["commitments"], [{"currency": "EUR", "committed": 700}])
+        self.assertNotIn("committed", self.me(ann))
         seen = [self.ask(boss, "GET", f"/accounts?{query}")["accounts"][0]
                 for query in (f"numbers={ann.number}", f"after={ann.number - 1}")]
         seen.append(self.ask(boss, "PATCH", f"/accounts/{ann.number}", {"limit": 1000})["account"])
-        self.assertEqual([row["committed"] for row in seen], [50.01] * 3)
+        self.assertEqual([(row["commitments"], "committed" in row) for row in seen],
+                         [([{"currency": "EUR", "committed": 50.01}], False)] * 3)
         # Nor does a refusal show them.
         lot = self.lot(currency="EUR")
         refused = self.bid(boss, lot, 409, bidder=ann.name, amount=950)
@@ -229,7 +231,7 @@ class Secrets(HouseTest):
             me = self.ask(desk, "GET", "/me")
             self.assertEqual([(bids["auction_id"], len(bids["times_us"]))
                               for bids in me["secret_bids"]], [(proxy, 2), (sealed, 2)])
-            self.assertEqual(self.me(ann)["committed"], 2 * max(amount, 200))
+            self.assertEqual(self.me(ann)["commitments"][0]["committed"], 2 * max(amount, 200))
             other = self.lot(currency="EUR")
             bulk = self.ask(desk, "POST", f"/auctions/{other}/bids/bulk",
                             {"bids": [{"amount": 2000}]}, 409)

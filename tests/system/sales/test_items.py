@@ -41,7 +41,9 @@ class Orders(ItemsTest):
             self.assert_has(self.ask(method, seats, body, 409), code="has_orders")
         self.gavel.restart()
         self.assert_has(self.issue(self.anns), premium=0, tax=12, total=132)
-        self.assert_has(self.ask("GET", f"/sales/{self.gala}")["sale"], total=0, items_total=120)
+        sale = self.ask("GET", f"/sales/{self.gala}")["sale"]
+        self.assert_has(sale, total=0, items_total=None)
+        self.assert_has(sale["raised"], total=120)
         order = f"{seats}/orders/{placed['order']['id']}"
         self.ask("DELETE", order, None, 403, self.ann.headers)
         self.assert_has(self.ask("DELETE", order)["item"], left=5, total=0)

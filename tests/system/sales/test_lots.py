@@ -200,7 +200,7 @@ class Settlement(SystemTest):
         sold = self.write(gavel, offer + "/accept", {}, ann.headers).json["auction"]
         self.assertEqual((sold["outcome"], sold["winner"], sold["price"]), ("SOLD", ann.name, 70))
         self.assertEqual(gavel.call("GET", "/api/me", headers=ann.headers).json["account"]
-                         ["committed"], 70)
+                         ["commitments"][0]["committed"], 70)
         self.write(gavel, "/api/settlement", marks, desk.headers)
         own = gavel.call("GET", "/api/settlement/me", headers=ann.headers).json["winners"][0]
         self.assertEqual((own["bidder"], own["name"], own["sums"]),

@@ -39,17 +39,16 @@ class Totals(PrivacyTest):
         self.ask("POST", invoice_path(self.gala, self.ann) + "/lines",
                  {"kind": "discount", "amount": 77})
         for sale in self.seen_by_visitors():
-            self.assertFalse({"raised", "items_total"} & sale.keys(), sale)
+            self.assertNotIn("raised", sale)
         self.assertNotIn("234", json.dumps(self.public(f"/sales/{self.gala}/items")))
         self.assertNotIn("total", self.public(appeal)["item"])
         self.assert_has(self.ask("GET", f"/sales/{self.gala}", headers=self.clerk.headers)["sale"],
-                        raised={"total": 257, "lots": 23, "gifts": 234, "tickets": 0},
-                        items_total=234)
+                        raised={"total": 257, "lots": 23, "gifts": 234, "tickets": 0})
         for choice in {"show_total": True}, {"show_total": None, "goal": 500}:
             self.ask("PATCH", f"/sales/{self.gala}", choice)
             wait_for(lambda: "raised" in self.seen_by_visitors()[-1], 10, "the stream has a total")
             for sale in self.seen_by_visitors():
-                self.assert_has(sale, raised={"total": 257}, items_total=234)
+                self.assert_has(sale, raised={"total": 257})
             self.assert_has(self.public(appeal)["item"], total=234)
 
 

@@ -242,7 +242,7 @@ class EventMails(ItemsTest, MachinesTest):
         bill = invoice_path(self.gala, ann)
         self.pay(bill, 55)
         self.refund(bill, 55, reduce_price=False)
-        self.ask("POST", bill + "/payments", {"amount": 55, "method": "cash", "undo": True})
+        self.undo_last(bill)
         self.ask("DELETE", self.ticket + "/orders/1")
         self.announce()
         self.ask("POST", f"/accounts/{cy.number}/merge", {"into": bob.number})

@@ -118,15 +118,15 @@ class Seats(GalaTest):
         def counts() -> list[int]:
             door, sale = self.door()["counts"], self.ask("GET", f"/sales/{self.gala}")["sale"]
             self.assert_has(self.ask("GET", f"/sales/{self.gala}/guests")["counts"], **door)
-            return [door["coming"], door["expected"], sale["seats_left"]]
+            return [door["coming"], sale["seats_left"]]
 
         self.ask("PATCH", f"/sales/{self.gala}", {"capacity": 10})
         self.enter(*({"account": one.number} for one in people(self.gavel, 30)))
-        self.assertEqual(counts(), [4, 34, 6])
+        self.assertEqual(counts(), [4, 6])
         self.enter({"account": 3, "party_size": 101}, status=400)
         self.enter({"account": 3, "coming": True, "party_size": 4})
         self.gavel.restart()
-        self.assertEqual(counts(), [8, 35, 2])
+        self.assertEqual(counts(), [8, 2])
 
     def test_after_the_event_only_the_desk_sells_tickets(self) -> None:
         def offer() -> list:
@@ -174,8 +174,7 @@ class Seats(GalaTest):
             statuses = sorted(doors.map(check_in, [one for one in buyers for _ in range(2)]))
         self.assertEqual(statuses, [200] * 12 + [409] * 12)
         door = self.door()
-        self.assertEqual(door["counts"],
-                         {"expected": 101, "arrived": 96, "coming": 100, "here": 96})
+        self.assertEqual(door["counts"], {"arrived": 96, "coming": 100, "here": 96})
         self.assertEqual(sorted(int(party["paddle"]) for party in door["parties"][3:]),
                          list(range(101, 113)))
 
@@ -186,7 +185,7 @@ class Seats(GalaTest):
         self.change({"id": "1-2", "account": 3})
         arrived = self.arrive(account=3, again=True)
         self.assert_has(arrived["party"]["seats"][1], name="Cy Hale", paddle="102")
-        self.assertEqual(arrived["counts"], {"expected": 4, "arrived": 3, "coming": 4, "here": 3})
+        self.assertEqual(arrived["counts"], {"arrived": 3, "coming": 4, "here": 3})
         self.assertEqual([self.found(text) for text in ("hale", "102", "")], [[1], [1], [1, 2]])
         self.assertEqual(self.arrive(account=1, undo=True)["counts"]["arrived"], 1)
 
@@ -204,7 +203,7 @@ class Seats(GalaTest):
         [ann] = self.enter({"account": 1, "checked_in": True})["guests"]
         self.assertEqual(ann["seats"], {"paid": 2, "unpaid": 0, "returned": 1, "arrived": 2})
         self.assert_has(self.ask("GET", f"/sales/{self.gala}/guests")["counts"],
-                        guests=3, checked_in=1, expected=4, arrived=2)
+                        guests=3, checked_in=1, coming=4, arrived=2)
 
     def test_the_buyers_own_seat_is_not_her_childs(self) -> None:
         self.item(price=0, admits=True)
@@ -242,8 +241,7 @@ class Seats(GalaTest):
                  "the ledger of a closed sale without lots is archived")
         self.gala = first
         self.assertEqual(set(self.column("name")), {"n" * 100})
-        self.assertEqual(self.door()["counts"],
-                         {"expected": 200, "arrived": 1, "coming": 200, "here": 1})
+        self.assertEqual(self.door()["counts"], {"arrived": 1, "coming": 200, "here": 1})
         self.gala = second
         self.change(*names)
         self.gala = first

@@ -101,7 +101,7 @@ class TicketRush(ItemsTest, MachinesTest):
         for party in payers + latecomers:  # each tries three doors at once
             self.assertCountEqual(self.pool.map(self.arrive, [party] * 3), [200, 409, 409])
         self.assertEqual(self.ask("GET", self.hall + "/door")["counts"],
-                         dict.fromkeys(("expected", "arrived", "coming", "here"), CAPACITY))
+                         dict.fromkeys(("arrived", "coming", "here"), CAPACITY))
 
 
 if __name__ == "__main__":

@@ -31,8 +31,6 @@ import { pay, refuseOutdated, settle } from './settling.js';
  * @property {string} path
  * @property {Whole} paper
  * @property {string | null} tag
- * @property {boolean} [isExtended] a payment can have a day, a donation and other invoices
- * @property {boolean} [hasActs] a payment can mark lots as collected
  */
 /**
  * @typedef {object} Listener
@@ -289,18 +287,13 @@ export class PartyPanel {
     if (path === null) return false;
     this.#reads += 1;
     const read = this.#reads;
-    /**
-     * @type {{answer: Record<'invoice' | 'statement', Whole>
-     *   & {extended_payments?: boolean, has_acts?: boolean}, tag: string | null}}
-     */
+    /** @type {{answer: Record<'invoice' | 'statement', Whole>, tag: string | null}} */
     const { answer, tag } = await readTagged(path);
     const paper = answer.invoice ?? answer.statement;
     // The form must not appear before the rows that say what the bill lacks.
     const work = paper.payouts ? [] : await readGuestWork(paper);
     if (read !== this.#reads) return false;
-    this.shown = {
-      path, paper, tag, isExtended: answer.extended_payments, hasActs: answer.has_acts,
-    };
+    this.shown = { path, paper, tag };
     this.work.show(paper, work);
     this.root.hidden = false;
     if (fillsForm) {

@@ -102,7 +102,7 @@ export class PaymentForm {
 
   draw() {
     if (this.state === null || this.isOutdated) return;
-    const { paper, paper: { balance, currency }, isExtended } = this.state;
+    const { paper, paper: { balance, currency } } = this.state;
     const { method } = this.#way;
     const charge = method === 'saved_card' ? this.#kind.charge?.(paper) : null;
     if (charge) this.amount.root.hidden = true;
@@ -110,8 +110,7 @@ export class PaymentForm {
       this.amount.control.value = formatForField(Math.abs(balance), currency);
       this.amount.clear();
     }
-    this.received.root.hidden = !isExtended || balance <= 0
-      || !['cheque', 'transfer', 'other'].includes(method);
+    this.received.root.hidden = balance <= 0 || !['cheque', 'transfer', 'other'].includes(method);
     this.#another.hidden = balance === 0 || !this.amount.root.hidden;
     this.#joint.hidden = !this.#kind.usesOfExcess(paper).includes('second');
     setText(this.submit, charge?.action ?? (balance === 0 ? texts.checkout.finish

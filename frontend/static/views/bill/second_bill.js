@@ -1,6 +1,7 @@
 // Pays another guest's bill with the money that exceeds the open one.
 
 import { readTagged } from '../../connection/requests.js';
+import { changePaper } from '../../connection/staff_requests.js';
 import { paperPath } from '../../connection/writes.js';
 import { BIDDER_BYTES } from '../../limits.js';
 import { check, textInput } from '../../parts/controls.js';
@@ -9,9 +10,8 @@ import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
 import { billTable, dayWords, moneyOf, partyWords } from '../settlement/bill_tables.js';
-import { payWithSecondBill } from './joint_payment.js';
 import { DESK_METHODS } from './method_choice.js';
-import { actionWords } from './payment_dialogs.js';
+import { actionWords, paymentWords } from './payment_dialogs.js';
 import { amountLess } from './unusual_amount.js';
 
 /** @typedef {import('./party_panel.js').State<Invoice>} State */
@@ -20,7 +20,7 @@ import { amountLess } from './unusual_amount.js';
 
 /**
  * Pays both bills. Resolves with words and the other bill's path, or with null if the user cancels.
- * @param {import('./joint_payment.js').State} state of the open bill
+ * @param {import('./party_panel.js').State<Paper>} state of the open bill
  * @param {Api.NewPayment} given all the money. Unless it exceeds the open bill, both bills are paid
  *   in full
  * @param {Find} find
@@ -68,16 +68,20 @@ export async function askForSecondBill(state, given, find, takesGifts, handOver)
   const answer = askAndSend({
     title: `${split().action}?`, action: split().action,
     content: [
-      summary, change > 0 && takesGifts && state.isExtended ? donates.root : '',
+      summary, change > 0 && takesGifts ? donates.root : '',
       given.received_on ? `${texts.checkout.receivedOn} ${dayWords(given.received_on)}` : '',
       debt > 0 ? `${partyWords(paper)}: ${texts.checkout.staysOpen({ amount: money(debt) })}` : '',
     ].filter(Boolean),
     send: async (_, onRetry) => {
       const { donation, own, restWords } = split();
       const collected = handOver(debt > 0 ? [first] : [first, paper]);
-      const payment = { ...given, amount: own, donation: donation || undefined, collected };
-      const words = await payWithSecondBill(state, payment, { ...second, amount: share }, onRetry);
-      return { path, words: `${words} ${restWords}`.trim() };
+      const others = [{ bidder: paper.bidder, amount: share, balance: paper.balance }];
+      await changePaper('POST', `${state.path}/payments`, {
+        ...given, amount: own, donation: donation || undefined, collected, other_invoices: others,
+      }, onRetry, state.tag);
+      const words = [paymentWords(first, { amount: own, method }),
+        paymentWords(paper, { amount: share, method }), restWords];
+      return { path, words: words.join(' ').trim() };
     },
   });
   // Cancel takes the focus from the box, so an Enter that was typed ahead records nothing.

@@ -8,7 +8,6 @@ import { confirm } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
 import { moneyOf, partyWords } from '../settlement/bill_tables.js';
-import { payWithDonation } from './joint_payment.js';
 import { paymentWords } from './payment_dialogs.js';
 import { askForSecondBill } from './second_bill.js';
 import { amountLess, askAboutAmount } from './unusual_amount.js';
@@ -51,7 +50,7 @@ export async function settle(panel, state, entry, isJoint) {
   /** @type {import('./second_bill.js').HandOver} */
   const handOver = (bills) => {
     const lots = bills.flatMap((bill) => kind.lotsToHandOver?.(bill, entry) ?? []);
-    return state.hasActs && lots.length > 0 ? lots.slice(0, MARKS_A_REQUEST) : undefined;
+    return lots.length > 0 ? lots.slice(0, MARKS_A_REQUEST) : undefined;
   };
   const collected = handOver(amount >= paper.balance ? [paper] : []);
   if (method === '') {
@@ -74,8 +73,10 @@ export async function settle(panel, state, entry, isJoint) {
     };
     record((onRetry) => pay(state, payment, onRetry));
   } else if (choice === 'donation') {
-    record((onRetry) => payWithDonation(state, { amount, method, received_on: day, collected },
-      amountLess(amount, paper.balance), onRetry));
+    const donation = amountLess(amount, paper.balance);
+    const added = texts.checkout.donationAdded({ amount: moneyOf(donation, paper.currency) });
+    const payment = { amount, method, received_on: day, collected, donation };
+    record(async (onRetry) => `${await pay(state, payment, onRetry)} ${added}`);
   } else {
     const other = await panel.act(() => askForSecondBill(state,
       { amount, method, received_on: day }, panel.listener.find,

@@ -12,7 +12,7 @@ import { redirect, replaceHash } from '../../parts/router.js';
 import { resembling } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
-import { keyOfParty, peopleOf, validSeats } from '../guest_fields/parties.js';
+import { keyOfParty, validSeats } from '../guest_fields/parties.js';
 import { cardsOf } from '../printing/cards_page.js';
 import { PrintPanel } from '../printing/print_panel.js';
 import { SlipLinks } from '../printing/slip_links.js';
@@ -132,7 +132,7 @@ export class DoorPage {
     this.#card.show(party);
     if (party !== null) this.#keepSlipsOf(keyOfParty(party));
     if (counts === undefined) return;
-    const { coming, here } = peopleOf(counts);
+    const { coming, here } = counts;
     setText(this.#arrived, formatWhole(here));
     setText(this.#expected, texts.door.ofExpected({ count: coming }));
     this.#bar.style.width = `${100 * here / Math.max(1, coming)}%`;

@@ -16,7 +16,6 @@ import { askAndSend } from '../../parts/form_dialog.js';
 import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/staff_texts.js';
 import { EmailFields } from '../guest_fields/email_fields.js';
-import { peopleOf } from '../guest_fields/parties.js';
 import { costOf, isTicket } from '../items/item_progress.js';
 import { QuantityField } from '../items/quantity_field.js';
 import { askForKnownAccount } from './known_account.js';
@@ -114,7 +113,7 @@ class WalkIn {
     const counted = (known && parties[0]?.coming_without_seat) ?? 0;
     const seats = lines.reduce((sum, { item, quantity }) => sum + quantity * (item.seats ?? 1), 0);
     const more = Math.max(1, seats) - counted;
-    return more <= 0 || peopleOf(counts).coming + more <= capacity || this.#mayExceed();
+    return more <= 0 || counts.coming + more <= capacity || this.#mayExceed();
   }
 
   async #mayExceed() {

@@ -7,14 +7,6 @@ export const SEAT_STATES = {
   paid: texts.door.paid, unpaid: texts.door.unpaid, returned: texts.door.returned,
 };
 
-/**
- * A node of release 0.6 has only the counts that include invited guests.
- * @param {Partial<Api.DoorCounts>} counts
- */
-export function peopleOf({ expected = 0, arrived = 0, coming = expected, here = arrived }) {
-  return { coming, here };
-}
-
 /** @param {Api.DoorParty} party */
 export function partyName({ account, name, email, seats }) {
   // A buyer without a name may have been erased, so "No name yet" would mislead.

@@ -15,7 +15,6 @@ import { texts } from '../../texts/staff_texts.js';
 import { goToParty } from '../door/own_door.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
 import { guestWords } from '../guest_fields/guest_field.js';
-import { peopleOf } from '../guest_fields/parties.js';
 import { WaitingGuests } from '../guest_fields/waiting_guests.js';
 import { cardsOf } from '../printing/cards_page.js';
 import { PrintPanel } from '../printing/print_panel.js';
@@ -261,8 +260,7 @@ function inOrder(guests) {
  */
 function countWords({ counts, guests, next }, hasTickets) {
   if (guests.length === 0) return counts?.guests ? texts.desk.noGuest : texts.guests.none;
-  const { guests: count = 0, checked_in: checkedIn = 0 } = counts ?? {};
-  const { coming, here } = peopleOf(counts ?? {});
+  const { guests: count = 0, checked_in: checkedIn = 0, coming = 0, here = 0 } = counts ?? {};
   return [hasTickets || coming > count ? texts.guests.people({ expected: coming, arrived: here })
     : texts.guests.counts({ count, here: formatWhole(checkedIn) }),
     next === null ? '' : texts.guests.firstShown({ shown: formatWhole(guests.length) })].join(' ');

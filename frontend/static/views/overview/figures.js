@@ -8,7 +8,6 @@ import { hasBids } from '../../state/auction.js';
 import { isForCharity } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 import { saleHash } from '../frame/page_sale.js';
-import { peopleOf } from '../guest_fields/parties.js';
 
 /** Stands for a figure whose data has not been read. */
 const UNKNOWN = '–';
@@ -76,11 +75,13 @@ export class Figures {
    * @param {Api.Guests['counts']} guests
    */
   draw(sale, lots, guests) {
-    // Tickets can be sold before the sale opens.
-    this.root.hidden = sale.state === 'PREVIEW' && !sale.items_total && !guests?.expected;
-    this.#whole.follow(this.root.hidden ? null : sale.id);
+    // Items and tickets can be sold before the sale opens.
+    const isEarly = sale.state === 'PREVIEW';
+    this.#whole.follow(isEarly && !sale.item_count ? null : sale.id);
+    const raised = this.#whole.data?.sale?.raised;
+    this.root.hidden = isEarly && !raised?.total && !sale.seats_taken;
     if (this.root.hidden) return;
-    this.#drawRaised(sale, this.#whole.data?.sale?.raised);
+    this.#drawRaised(sale, raised);
     this.#drawGuests(sale, guests);
     this.#drawLots(sale, lots);
   }
@@ -136,8 +137,7 @@ export class Figures {
       this.#guests.draw(texts.overview.guests, UNKNOWN, '');
       return;
     }
-    const { coming, here } = peopleOf(
-      { expected: counts.guests, arrived: counts.checked_in, ...counts });
+    const { coming, here } = counts;
     // Without tickets, those who bid without being on the list are guests too.
     const guests = tickets ? coming : Math.max(coming, counts.guests);
     const haveBid = texts.overview.haveBid({ count: counts.with_bids });

@@ -66,7 +66,7 @@ export class SaleActions {
       && hasTimedLots(sale) && Boolean(sale.live_lots || sale.item_count)],
     [button(texts.staff.close, () => this.#ask('close')), isIn(...RUNNING)],
     [button(texts.staff.discard, () => this.#discard()), (sale, lots) => sale.rehearsal
-      || !(lots.some((lot) => hasBids(lot) || lot.bid_count > 0) || sale.items_total
+      || !(lots.some((lot) => hasBids(lot) || lot.bid_count > 0) || sale.raised?.total
         || sale.seats_taken)],
   ];
   #menu = new Menu(texts.overview.more, this.#rare.map(([node]) => node));

@@ -99,9 +99,8 @@ export class PeoplePage {
 
   // The sum in the chosen sale. Without one, a sum for each currency.
   #usedBy(account) {
-    const { commitments = [{ currency: '', committed: account.committed }] } = account;
-    const sums = commitments
-      .filter(({ sale_id: id = null, committed }) => id === this.#sale.id && committed > 0)
+    const sums = (account.commitments ?? [])
+      .filter(({ sale_id: id = null }) => id === this.#sale.id)
       .map(({ committed, currency = this.#currency }) => formatMoney(committed, currency || null));
     return sums.join(' + ') || formatMoney(0, this.#currency);
   }

@@ -10,7 +10,7 @@ import { saveFile } from '../../parts/save_file.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PageSale } from '../frame/page_sale.js';
 import {
-  lacksTicket, partyName, peopleOf, SEAT_STATES, validSeats,
+  lacksTicket, partyName, SEAT_STATES, validSeats,
 } from '../guest_fields/parties.js';
 import { houseLine, PrintPanel } from './print_panel.js';
 
@@ -48,7 +48,7 @@ export class GuestSheetPage {
 
   /** @param {Api.Door} door */
   #show({ parties, counts }) {
-    const { coming: expected, here: arrived } = peopleOf(counts);
+    const { coming: expected, here: arrived } = counts;
     const { sale } = this.#sale;
     if (sale === null) return;
     this.#result.show(element('div',

@@ -43,8 +43,6 @@ class CardsHandler : public JSONRequestHandler {
           house_(submitter.house()),
           submitter_(submitter),
           courier_(courier) {
-        route("POST", "/cards/confirm_restore", internal(AnsweredBy::leader),
-              &CardsHandler::confirm_restore);
         route("GET", "/cards", internal(AnsweredBy::confirmed_leader), &CardsHandler::read_status);
         route("POST", "/cards/test", internal(AnsweredBy::confirmed_leader), &CardsHandler::test);
         route("GET", "/cards/found", internal(AnsweredBy::confirmed_leader),
@@ -103,14 +101,6 @@ class CardsHandler : public JSONRequestHandler {
         require_cards(courier_);
         co_await courier_.test();
         co_return status();
-    }
-
-    void confirm_restore(const JSONRequest& request, const Responder& respond) {
-        const auto render = [this](const Outcome& outcome) {
-            const bool is_accepted = outcome.code == OutcomeCode::accepted;
-            return is_accepted ? status() : answer_for(outcome, nullptr, 200, true);
-        };
-        submitter_.submit(request, ConfirmRestore(), render, respond);
     }
 
     Response found(ListPage page = {}) const {

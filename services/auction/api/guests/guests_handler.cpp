@@ -206,10 +206,7 @@ class GuestsHandler : public JSONRequestHandler {
             {"guests", guests}, {"checked_in", checked_in}, {"with_bids", page.bidders.size()}};
         const Seating seating(with_parties, sale.guests, accounts());
         counts.update(head_count_json(seating.head_count()));
-        if (seating.all().empty()) {
-            counts.erase("expected");
-            counts.erase("arrived");
-        }
+        if (seating.all().empty()) counts.erase("arrived");
         const std::string next = page.has_more ? std::to_string(page.found.back()) : "null";
         Response response = object_response(200, [&](JSONObject& out) {
             {

@@ -343,8 +343,6 @@ void append_report(std::string& out, const Sale& sale, const InvoiceContext& con
         consignors.proceeds(sums.consignors);
         consignors.balance(sums.consignors.total(), sums.paid_out);
     }
-    report.units("income", sums.income);
-    report.units("net_income", sums.net_income());
     report.units("whole_income", sums.whole_income());
     if (context.is_known()) add_report_raised(report, sale, context.book());
     report.begin("warnings") += json_text(nlohmann::json(context.house_warnings()));

@@ -60,18 +60,6 @@ void read_provider_fields(const Fields& fields, const Currency& currency, Record
     }
 }
 
-void read_undo(const Fields& fields, RecordPayment& payment) {
-    const auto undo = fields.find("undo");
-    payment.is_undo = undo && undo->flag();
-    if (!payment.is_undo) return;
-    for (const char* const name : {"advance", "reduce_price", "line", "auction_id", "provider_id",
-                                   "received_on", "donation", "other_invoices", "collected"}) {
-        if (const auto other = fields.find(name)) {
-            throw other->refusal("an undo only takes an entry back: leave out " + other->name);
-        }
-    }
-}
-
 void read_hand_over(const Fields& fields, RecordPayment& payment) {
     const auto lots = fields.find("collected");
     if (!lots) return;

@@ -16,9 +16,6 @@ namespace gavel::auction {
 // `credit`, `provider_id` and `currency`.
 void read_provider_fields(const Fields& fields, const Currency& currency, RecordPayment& payment);
 
-// Reads `undo`, which a payout can have too.
-void read_undo(const Fields& fields, RecordPayment& payment);
-
 // Reads `collected`, which a refund can have too.
 void read_hand_over(const Fields& fields, RecordPayment& payment);
 

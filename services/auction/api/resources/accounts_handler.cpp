@@ -244,17 +244,13 @@ class AccountsHandler : public JSONRequestHandler {
             members.text("limit_sale_id", std::to_string(account.rights.sale_id));
         }
         if (account.was_staff) members.flag("former_staff", true);
-        members.money("committed", {sums.without_sales()});
         members.text_or_null("paddle", accounts().paddle_of(number));
         if (accounts().is_merged(number)) {
             members.begin("merged_into") += std::to_string(accounts().holder_of(number));
         } else if (const auto merged = accounts().merged_of(number); !merged.empty()) {
             members.begin("merged") += json_text(json(merged));
         }
-        const auto says_more = [](const Commitments::Sum& sum) {
-            return sum.scope != unknown_currency && sum.scope != scope_of_currency("");
-        };
-        if (std::none_of(sums.sums().begin(), sums.sums().end(), says_more)) return;
+        if (std::ranges::all_of(sums.sums(), is_released, &Commitments::Sum::scope)) return;
         JSONList list = members.list("commitments");
         for (const auto& [scope, units] : sums.sums()) {
             if (is_released(scope)) continue;
@@ -300,7 +296,10 @@ class AccountsHandler : public JSONRequestHandler {
         const Account& account = *accounts().find(caller.number);
         out.begin("account") += std::to_string(caller.number);
         const std::vector<SecretBids> secrets = secret_bids_of(book(), caller.number);
-        add_members(out, caller.number, *caller.role, commitments_for(caller, secrets, book()));
+        const Commitments sums = commitments_for(caller, secrets, book());
+        add_members(out, caller.number, *caller.role, sums);
+        // A gateway of release 0.7 fails without this member. Clients never see it.
+        out.money("committed", {sums.without_sales()});
         add_secret_bids(out, secrets);
         append_own_entries(body, book(), caller.number);
         add_own_card(out, book(), caller, people_);

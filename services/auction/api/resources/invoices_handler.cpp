@@ -315,10 +315,6 @@ class InvoicesHandler : public JSONRequestHandler {
             paper.append(out.begin(paper.name), *sale,
                          is_known ? sale->ledger.party(party_id) : blank,
                          invoice_context(bidder, reader), Detail::all);
-            if (book().rules_version() >= Command::rules_with_allocated_payments) {
-                out.flag("extended_payments", true);
-            }
-            if (book().rules_version() >= Command::rules_with_acts) out.flag("has_acts", true);
         });
     }
 
@@ -652,7 +648,6 @@ class InvoicesHandler : public JSONRequestHandler {
         RecordPayment payment{sale_in(request).id, party, read_signed_units(fields.at("amount")),
                               read_code<PaymentMethod>(fields.at("method"), payment_methods),
                               IsPayout};
-        read_undo(fields, payment);
         if (const auto given = fields.find(option); given && given->flag()) {
             if ((payment.units > 0) != IsPayout) {
                 throw given->refusal(given->name + " needs an amount " +
@@ -672,7 +667,7 @@ class InvoicesHandler : public JSONRequestHandler {
             IsPayout ? payment.units > 0 && !payment.is_advance
                      : payment.units < 0 && is_refund_undecided(fields, payment.reduces);
         payment.is_undecided =
-            lacks_decision && !payment.is_undo && house_.rules_version() >= Command::rules_of_0_8;
+            lacks_decision && house_.rules_version() >= Command::rules_of_0_8;
         payment.is_live = IsPayout && payment.is_undecided &&
                           cards_.courier().modes().in(sale_in(request)) == CardMode::live;
         read_received_day(fields, time_zone_of(sale_in(request)), house_.host().wall_clock_us(),

@@ -172,7 +172,29 @@ class SettlementHandler : public JSONRequestHandler {
     Task<Response> mark_settlement(JSONRequest request) {
         const MarkSettlement marks = read_marks(request.object());
         co_await recall(marks.auctions, request.caller(), marks);
+        if (marks.paid == true) co_await refuse_lots_of_sales(request, marks);
         co_return co_await submitter_.submit(request, marks, render_count("changed"));
+    }
+
+    // The lot of a sale is paid on its invoice. The book still decides such marks for the logs of
+    // earlier releases, and a request that one of these has answered gets the same answer again.
+    Task<> refuse_lots_of_sales(JSONRequest request, MarkSettlement marks) {
+        require_caught_up(house_);
+        const auto lot = std::ranges::find_if(marks.auctions, [this](AuctionId id) {
+            const Auction* const auction = book().find(id);
+            return auction != nullptr && book().sales().find(auction->sale_id()) != nullptr;
+        });
+        if (lot == marks.auctions.end()) co_return;
+        const std::string message = "lot " + std::to_string(*lot) +
+                                    " is paid on its invoice: instead of paid, send POST " +
+                                    "/api/sales/" + std::to_string(book().find(*lot)->sale_id()) +
+                                    "/invoices/<account>/payments";
+        const CallingAccount caller =
+            find_account(request.caller(), book().accounts(), house_.clock().now_us());
+        require(submitter_.mode(), Right::desk, caller, Relation::nobody);
+        const LogResult first = co_await submitter_.find_outcome(request, caller, marks);
+        if (first.error != SubmitError::none) throw HTTPError(answer_for(first.error));
+        if (!first.outcome) throw invalid_field("paid", message);
     }
 
     Task<> recall_lot(AuctionId id, const JSONRequest& request, Action action) {

@@ -118,10 +118,7 @@ std::string seat_counts_json(const Seating& seating, const SeatList& seats) {
 }
 
 nlohmann::json head_count_json(const HeadCount& count) {
-    return {{"expected", count.expected},
-            {"arrived", count.arrived},
-            {"coming", count.coming},
-            {"here", count.here}};
+    return {{"arrived", count.arrived}, {"coming", count.coming}, {"here", count.here}};
 }
 
 }  // namespace gavel::auction

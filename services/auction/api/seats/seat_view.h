@@ -48,7 +48,7 @@ class SeatView {
 
 // {paid, unpaid, returned, arrived}
 std::string seat_counts_json(const Seating& seating, const SeatList& seats);
-// {expected, arrived, coming, here}
+// {arrived, coming, here}
 nlohmann::json head_count_json(const HeadCount& count);
 
 }  // namespace gavel::auction

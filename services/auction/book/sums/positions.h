@@ -71,11 +71,10 @@ struct SaleReport {
     std::vector<Balance> open_balances;
 
     Units sum_of(LineKind kind) const { return lines.at(static_cast<std::size_t>(kind)); }
-    Units net_income() const { return income + sum_of(LineKind::discount); }
     // Shipping and other charges are left out, since they cover costs.
     Units whole_income() const {
-        return net_income() + sum_of(LineKind::item) + sum_of(LineKind::gift) +
-               sum_of(LineKind::donation);
+        return income + sum_of(LineKind::discount) + sum_of(LineKind::item) +
+               sum_of(LineKind::gift) + sum_of(LineKind::donation);
     }
 };
 // Borrows the sale's parties.

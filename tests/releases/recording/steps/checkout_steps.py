@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ..exchange import request
 from ..installation import ADMIN
-from . import DAY_S, UNDO
+from . import DAY_S
 from .sale_steps import SaleSteps
 
 
@@ -30,14 +30,8 @@ class CheckoutSteps(SaleSteps):
         self._with_key(sale + "/invoices/ann/payments", {
             "amount": 100, "donation": 8, "method": "cheque", "received_on": "2025-12-30",
             "other_invoices": [{"bidder": "bob", "amount": 40, "balance": 50}]}, ADMIN)
-        entry = {"amount": 5, "method": "cash"}
-        undo = {"amount": -5, "method": "cash", "undo": True}
         for path in (sale + "/invoices/bob/payments", sale + "/statements/sam/payouts"):
-            for body in (entry, entry, undo):
-                self._with_key(path, body, ADMIN)
-            if self.has(UNDO):
-                self.unlisted_notices += 1
-            self.writes += [request("POST", path, undo, ADMIN)] * 2  # only one entry is left
+            self._with_key(path, {"amount": 5, "method": "cash"}, ADMIN)
 
     def _merged_bidder(self, sale: str) -> None:
         """A merge moves a line and a gift receipt, and an offer passes over the merged account."""

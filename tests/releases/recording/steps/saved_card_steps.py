@@ -40,7 +40,6 @@ class SavedCardSteps(SaleSteps):
         self.reads += [request("GET", sale + path, None, ADMIN) for path in (
             "/charges", "/charges/preview", "/card_payments", "/guests", "/open_work", "/items")]
         self.reads.append(request("GET", "/api/cards", None, ADMIN))
-        self.writes.append(request("POST", "/api/cards/confirm_restore", {}, ADMIN))
 
     # ---- Orders that a restore loses ----
 

@@ -56,8 +56,7 @@ void check_door(World& world, const std::string& sale, std::int64_t capacity) {
     };
     expect(tally.seats <= capacity, "the hall is oversold");
     expect(!tally.repeats_paddle, "two guests have one paddle");
-    const json people{{"expected", tally.seats + tally.inside_without_seat},
-                      {"arrived", tally.arrived_on_seats + tally.inside_without_seat},
+    const json people{{"arrived", tally.arrived_on_seats + tally.inside_without_seat},
                       {"coming", tally.seats + tally.coming_without_seat},
                       {"here", tally.arrived_on_seats + tally.here_without_seat}};
     expect(door->at("counts") == people, "the door should count " + json_text(people));
