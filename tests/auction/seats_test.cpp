@@ -46,7 +46,7 @@ struct DoorBook : GalaBook {
     }
     std::string count() const {
         const HeadCount people = Seating(sale_at(id), book.accounts()).head_count();
-        return std::to_string(people.arrived) + " of " + std::to_string(people.expected);
+        return std::to_string(people.arrived) + " of " + std::to_string(people.coming);
     }
     std::string coming() const {
         const HeadCount people = book.head_count(sale_at(id));
@@ -241,12 +241,12 @@ TEST_CASE("coming: with tickets, an invited guest counts only once she is marked
     DoorBook g;
     g.enter({.account = 2, .companions = 2});
     g.enter({.account = 3});
-    CHECK((g.coming() == "0 of 4" && g.count() == "0 of 6"));
+    CHECK(g.coming() == "0 of 4");
     g.enter({.account = 2, .is_coming = true});
     CHECK(g.coming() == "0 of 7");
     g.accept(RecordArrival{g.id, 2});
     g.accept(RecordArrival{g.id, 3});
-    CHECK((g.coming() == "4 of 8" && g.count() == "2 of 6"));
+    CHECK((g.coming() == "4 of 8" && g.count() == "2 of 8"));
 }
 
 TEST_CASE("coming: a sale without tickets counts its list with the sizes of parties") {
@@ -254,7 +254,7 @@ TEST_CASE("coming: a sale without tickets counts its list with the sizes of part
     g.done({.action = ChangeGuests{g.id,
                                    {{.account = 1, .companions = 7},
                                     {.account = 2, .is_checked_in = true, .companions = 1}}}});
-    CHECK(g.book.head_count(g.sale_at(g.id)) == HeadCount{2, 1, 10, 2});
+    CHECK(g.book.head_count(g.sale_at(g.id)) == HeadCount{1, 10, 2});
 }
 
 TEST_CASE("coming: a marked party takes room until a seat replaces its mark") {

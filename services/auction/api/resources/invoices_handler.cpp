@@ -666,8 +666,7 @@ class InvoicesHandler : public JSONRequestHandler {
         const bool lacks_decision =
             IsPayout ? payment.units > 0 && !payment.is_advance
                      : payment.units < 0 && is_refund_undecided(fields, payment.reduces);
-        payment.is_undecided =
-            lacks_decision && house_.rules_version() >= Command::rules_of_0_8;
+        payment.is_undecided = lacks_decision && house_.rules_version() >= Command::rules_of_0_8;
         payment.is_live = IsPayout && payment.is_undecided &&
                           cards_.courier().modes().in(sale_in(request)) == CardMode::live;
         read_received_day(fields, time_zone_of(sale_in(request)), house_.host().wall_clock_us(),

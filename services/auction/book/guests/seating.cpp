@@ -251,19 +251,16 @@ std::int64_t Seating::coming_without_seat(AccountNumber number) const {
 HeadCount Seating::head_count() const {
     HeadCount count;
     for (const Seat& seat : seats_) {
-        if (!seat.is_returned) ++count.expected;
+        if (!seat.is_returned) ++count.coming;
         if (seat.has_arrived) ++count.arrived;
     }
-    count.coming = count.expected;
     count.here = count.arrived;
     const auto count_guest = [&](AccountNumber number, const Guest& guest) {
         const std::int64_t people = coming_without_seat(number);
         count.coming += people;
-        if (guest.is_checked_in) count.here += people;
-        const bool had_seat = by_buyer_.contains({number}) || by_companion_.contains(number);
-        if (had_seat && (!guest.is_checked_in || people == 0)) return;
-        ++count.expected;
-        if (guest.is_checked_in) ++count.arrived;
+        if (!guest.is_checked_in || people == 0) return;
+        count.here += people;
+        ++count.arrived;
     };
     if (!scope_) {
         for (const auto& [number, guest] : guests_.entries()) count_guest(number, guest);

@@ -81,8 +81,7 @@ class Seating {
     // The people who come on the account's entry of the guest list without a seat. In a sale with
     // tickets, that requires the mark "coming" or a check-in.
     std::int64_t coming_without_seat(AccountNumber number) const;
-    // Counts the standing seats, and the listed guests without one. A guest whose seats were all
-    // returned or given to others is expected only if she has come nevertheless.
+    // Counts the standing seats, and the people who come without one.
     HeadCount head_count() const;
     // The scope with all parties that it has brought in. Nothing if this is the whole sale.
     const Scope& scope() const { return scope_; }

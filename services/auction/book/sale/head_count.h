@@ -6,14 +6,12 @@ namespace gavel::auction {
 
 // The people at the door of a sale. Seating::head_count() has the rules.
 struct HeadCount {
-    // These two count each listed guest without a seat as one person, also if she is only invited.
-    std::int64_t expected = 0;
+    // Counts a guest without a seat as one, whatever the size of her party.
     std::int64_t arrived = 0;
     std::int64_t coming = 0;
     std::int64_t here = 0;  // of those who are coming
 
     void add(const HeadCount& other, int sign) {
-        expected += sign * other.expected;
         arrived += sign * other.arrived;
         coming += sign * other.coming;
         here += sign * other.here;
