@@ -17,8 +17,6 @@
 
 namespace gavel::api {
 
-using gavel::warning_header;
-
 // A part of a request that has no effect.
 struct Ignored {
     std::string path;    // as invalid_field() takes it

@@ -42,7 +42,9 @@ namespace gavel::auction {
 // 35: one allocation of payments; acts of the desk and their undo; prices that include tax; charges
 //     of a part of a bill; the addresses of parcels; what an archived sale has raised
 // 36: time that is given back after an outage; steps of the clock that move no lot; lots that
-//     follow their sale's schedule; the confirmation of a superseded server
+//     follow their sale's schedule; the confirmation of a superseded server; merged settings; the
+//     highest price that a buyer accepts; lots that are sold again; limits that belong to a sale;
+//     refunds that await a decision; payouts that need `advance`; totals that a sale shows
 inline constexpr std::uint8_t format_version = 36;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
