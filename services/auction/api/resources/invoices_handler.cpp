@@ -416,7 +416,7 @@ class InvoicesHandler : public JSONRequestHandler {
             }
             const auto key_of = [&](const Entry& entry) {
                 return list_key(paper->side == Side::buyer ? 0 : 1, ~entry.first->id,
-                                entry.second == own.account ? 0 : entry.second);
+                                entry.second == own.number ? 0 : entry.second);
             };
             for (const auto& [sale, number] : page.select(std::move(all), key_of)) {
                 paper->append(list.next(), *sale, sale->ledger.party({number}), context,
