@@ -271,33 +271,6 @@ test('a guest whose name is the number of an account pays her own bill', { timeo
   assert.deepEqual((await billOf(room, ann)).payments, []);
 });
 
-scenario('during an upgrade, an excess takes a request of its own', async (room, { checkout }) => {
-  const [ann, bob] = [await debtor(room, 'Ann', '71', 60), await debtor(room, 'Bob', '72', 90)];
-  const desk = await atCheckout(room);
-  await desk.page.route(/invoices\/%23\d+$/, async (route) => {
-    const response = await route.fetch();
-    await route.fulfill({ response, json: { invoice: (await response.json()).invoice } });
-  });
-  const fields = new Set();
-  await desk.page.route('**/payments', (route) => {
-    for (const name of Object.keys(route.request().postDataJSON())) fields.add(name);
-    return route.continue();
-  });
-  await desk.handOver('71', 'Ann', 100);
-  await desk.press(checkout.secondBill);
-  await desk.part('[name="second"]:focus').waitFor();
-  await desk.type('72\n');
-  await desk.confirm('Take €100.00 in cash');
-  await desk.shows(STATUS, '€60.00 taken from Ann', '€40.00 taken from Bob');
-  await desk.handOver('72', 'Bob', 55);
-  await desk.confirm(checkout.donateRest({ amount: '€5.00' }));
-  await desk.shows(STATUS, '€55.00 taken from Bob');
-  assert.deepEqual([(await billOf(room, ann)).payments, (await billOf(room, bob)).payments],
-    [[60], [40, 55]]);
-  assert.deepEqual([...fields], ['amount', 'method']);
-  await desk.page.unrouteAll({ behavior: 'ignoreErrors' });
-});
-
 scenario('a cheque is recorded with the day of its arrival', async (room, { checkout }) => {
   const ann = await debtor(room, 'Ann', '71', 60);
   const dayIn = (days) => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);

@@ -167,9 +167,10 @@ class CashBoxes(GalaTest):
 
     def test_an_undo_is_no_refund_and_lowers_the_sum_of_its_entry(self) -> None:
         self.sold(self.gala, self.ann, 100, seller=self.cy.name)
-        for paper, entries in ((invoice_path(self.gala, self.ann), "/payments"),
-                               (statement_path(self.gala, self.cy), "/payouts")):
-            self.ask("POST", paper + entries, {"amount": 100, "method": "cash"})
+        for paper, entries, option in (
+                (invoice_path(self.gala, self.ann), "/payments", {}),
+                (statement_path(self.gala, self.cy), "/payouts", {"advance": True})):
+            self.ask("POST", paper + entries, {"amount": 100, "method": "cash", **option})
             by_amount = {"amount": -100, "method": "cash", "undo": True}
             self.assertIn("undo", self.ask("POST", paper + entries, by_amount, 400)["error"])
             self.undo_last(paper)
