@@ -114,8 +114,10 @@ Task<Response> AccountsAPI::read_one_account(JSONRequest request, CallerCheck ch
         co_return account_answer(accounts[0]);
     }
     require_own_or_operator(*caller, number);
+    const AccountLookup lookup(parts_.auctions);
+    const auto own = co_await lookup.find(request, /*with_bids=*/true);
     co_return account_answer(
-        co_await parts_.people.with_name(request, caller->to_json(), Sight::names));
+        co_await parts_.people.with_name(request, own->to_json(), Sight::names));
 }
 
 Task<json> AccountsAPI::read_page(JSONRequest request, AccountNumber after, std::string query) {

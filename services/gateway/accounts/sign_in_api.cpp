@@ -61,7 +61,7 @@ Task<Response> SignInAPI::describe_caller(JSONRequest request) {
     json account;
     json secret_bids;
     try {
-        const auto caller = co_await parts_.lookup.find(request);
+        const auto caller = co_await parts_.lookup.find(request, /*with_bids=*/true);
         if (caller) account = caller->to_json();
         if (caller) secret_bids = caller->secret_bids;
     } catch (const HTTPError& error) {

@@ -60,10 +60,12 @@ json CallerAccount::to_json() const {
     return account;
 }
 
-Task<std::optional<CallerAccount>> AccountLookup::find(JSONRequest request) const {
+Task<std::optional<CallerAccount>> AccountLookup::find(JSONRequest request, bool with_bids) const {
     if (is_known(request.caller())) co_return known_account(request.caller());
-    Response answer = co_await pass_on(auctions_, auction_service_name,
-                                       following(request, "GET", "/caller?level=linearizable"));
+    const std::string target =
+        with_bids ? "/caller?level=linearizable" : "/caller?level=linearizable&bids=0";
+    Response answer =
+        co_await pass_on(auctions_, auction_service_name, following(request, "GET", target));
     co_return parse_caller(object_for(request, std::move(answer)));
 }
 

@@ -53,7 +53,8 @@ class AccountLookup {
 
     // The caller's account, which the response then names; nothing if the request has no
     // credential. Throws HTTPError for an invalid credential, or if the auction service fails.
-    Task<std::optional<CallerAccount>> find(JSONRequest request) const;
+    // Her commitments and secret bids take a search of all lots, so they come only `with_bids`.
+    Task<std::optional<CallerAccount>> find(JSONRequest request, bool with_bids = false) const;
     // CallerAccount::secret_bids for the free name in the request's `?bidder=`.
     Task<nlohmann::json> find_maximums(JSONRequest request) const;
     // For decisions that must not fail with the auction service: an unknown caller has no account.

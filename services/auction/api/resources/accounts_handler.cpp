@@ -289,14 +289,16 @@ class AccountsHandler : public JSONRequestHandler {
         }
     }
 
-    void append_caller(std::string& body, const CallingAccount& caller) const {
+    void append_caller(std::string& body, const CallingAccount& caller, bool with_bids) const {
         JSONObject out(body);
         out.text("access", submitter_.mode() == AccessMode::open ? "open" : "accounts");
         if (!caller.role) return out.null("account");
         const Account& account = *accounts().find(caller.number);
         out.begin("account") += std::to_string(caller.number);
-        const std::vector<SecretBids> secrets = secret_bids_of(book(), caller.number);
-        const Commitments sums = commitments_for(caller, secrets, book());
+        const std::vector<SecretBids> secrets =
+            with_bids ? secret_bids_of(book(), caller.number) : std::vector<SecretBids>();
+        const Commitments sums =
+            with_bids ? commitments_for(caller, secrets, book()) : Commitments();
         add_members(out, caller.number, *caller.role, sums);
         // A gateway of release 0.7 fails without this member. Clients never see it.
         out.money("committed", {sums.without_sales()});
@@ -313,7 +315,7 @@ class AccountsHandler : public JSONRequestHandler {
     Response get_caller(const JSONRequest& request) {
         const CallingAccount caller = caller_of(request);
         std::string body;
-        append_caller(body, caller);
+        append_caller(body, caller, request.query("bids") != "0");
         Response answer = JSONResponse::rendered(200, std::move(body));
         for (const auto& [name, value] : account_headers(caller)) answer.headers.set(name, value);
         return answer;
