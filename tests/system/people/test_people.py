@@ -6,8 +6,8 @@ from __future__ import annotations
 from concurrent.futures import ThreadPoolExecutor
 
 from harness.accounts import sign_in
-from harness.gavel_process import OPERATOR, Platform
-from harness.machines import MachinesTest, ask_node, files_with, leader_of
+from harness.gavel_process import CLUSTER, OPERATOR, Platform
+from harness.machines import MachinesTest, ask_node, files_with, leader_of, wait_voters
 from harness.program import main
 from harness.waiting import wait_for
 
@@ -31,6 +31,29 @@ class People(MachinesTest):
         self.assertEqual(len(self.names(machines[0])), 5)
         again = machines[0].call("POST", "/api/sign_in", {"link": links[0]})
         self.assertEqual((again.status, again.code), (410, "link_used"))
+
+    def test_mails_wait_while_the_leader_has_no_mail_server(self):
+        self.allow_mails_at_least_once()
+        first = self.machine()
+        ann = self.guest(first, "ann@example.org")
+        settings = {"JOIN": first.environment["AUCTION_SERVICE_URL"], "MAIL_URL": "",
+                    "ACCOUNTS_SERVICE_URL": first.environment["ACCOUNTS_SERVICE_URL"]}
+        machines = [first, self.machine(settings), self.machine(settings)]
+        wait_voters(machines)
+
+        def lead(wanted: Platform) -> None:
+            target = ask_node(wanted, "GET", "/raft/status").json["node_id"]
+            wait_for(lambda: leader_of(machines).call(
+                "POST", "/raft/transfer_leadership", {"target": target}, CLUSTER,
+                "auction_service") and leader_of(machines) is wanted, 30, "the machine leads")
+
+        lead(machines[1])
+        self.assertNotIn("email", machines[1].call("GET", "/api/me").json["sign_in"])
+        self.act(first, self.lot(first, "Vase", ann), "close")
+        wait_for(lambda: "has no MAIL_URL" in machines[1].call(
+            "GET", "/api/outbox", None, OPERATOR).text, 30, "the outbox names the cause")
+        lead(first)
+        self.assertEqual(self.server.mail_to("ann@example.org", 2)["Subject"], "Won: Vase")
 
     def test_an_erased_name_is_in_no_file_of_any_machine_even_one_that_was_away(self):
         machines = self.machines(3)
