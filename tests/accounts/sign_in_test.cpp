@@ -23,7 +23,7 @@ TEST_CASE("a link proves the address that it was sent to, once") {
     CHECK(s.mails[0].to == "ann@example.org");
     CHECK(secret.starts_with(mailed_link_prefix));
     const json proof = s.link_proof(secret);
-    const json identity{{"account", 43}, {"revocations", 0}, {"proof", "mail"}};
+    const json identity{{"account", 43}, {"revocations", 0}, {"proof", "mail"}, {"origin", 0}};
     CHECK(s.ask(200, "POST", "/sign_in", proof) == identity);
     CHECK(s.ask(200, "POST", "/sign_in", proof) == identity);  // the answer was lost
     s.ask(410, "POST", "/sign_in", s.link_proof(secret, "c2"));
@@ -285,7 +285,8 @@ TEST_CASE("the book learns that a record has no name, although its entry did not
     older.changes.push_back({.account = 8, .record = accounts.find(7)->record});
     s.apply(older);
     REQUIRE(accounts.find(8)->has_name());
-    s.scheduler.run_until([&] { return !accounts.find(8)->has_name(); });
+    s.scheduler.advance_ms(2'000);
+    CHECK_FALSE(accounts.find(8)->has_name());
 }
 
 }  // namespace

@@ -311,6 +311,7 @@ def second_machine_alone(gavel: Installation) -> None:
     """Kills the first machine of the layout `joined`. Later requests go to the second one."""
     gavel.processes["gavel"].kill()
     gavel.ports["gateway"] = int(gavel.processes["node2"].environment["GATEWAY_PORT"])
+    gavel.ports["auction_service"] = gavel.ports["node2"]
 
 
 def sign_in_by_mail(gavel: Installation, mail: MailServer, address: str) -> dict:
@@ -323,6 +324,7 @@ def sign_in_by_mail(gavel: Installation, mail: MailServer, address: str) -> dict
 
 class WithSetupOfFirstMachine:
     def test_the_settings_and_sessions_of_the_first_machine_outlive_it(self) -> None:
+        self.allow_fault("received copy 2 of", "the killed machine may not have recorded its mails")
         [owner] = [read["request"] for read in self.reads("/api/setup")
                    if "Cookie" in read["request"]["headers"]]
         with self.open(10) as gavel, contextlib.closing(MailServer()) as mail:

@@ -10,7 +10,6 @@ import shutil
 import sqlite3
 import time
 
-from recording.clock import clock_at
 from recording.exchange import request, send
 from recording.folder import RELEASES, open_folder, read_json
 from recording.installation import ADMIN
@@ -86,15 +85,6 @@ class Upgrade(CheckedTest):
         return gavel.processes["gavel"].output.read_text().strip().splitlines()[-1]
 
 
-def start_without_waiting(gavel):
-    process = gavel.processes["gavel"]
-    usual = process.environment
-    process.environment = usual | clock_at(gavel.now())
-    process.start()
-    process.environment = usual
-    return process
-
-
 class Interruptions(Upgrade):
     def test_a_kill_after_any_change_of_the_folder_loses_nothing(self):
         """Each start is killed one change later than the one before, until one gets ready."""
@@ -103,7 +93,7 @@ class Interruptions(Upgrade):
             data = gavel.folder / "data"
             for changes in range(1, 200):
                 last = sizes_in(data)
-                process = start_without_waiting(gavel)
+                process = gavel.start_process("gavel")
                 deadline_s = time.monotonic() + limit_s(30)
                 while changes > 0 and not is_ready(gavel.ports["frontend"]):
                     self.assertTrue(process.running, process.last_log_lines())
@@ -130,7 +120,7 @@ class Interruptions(Upgrade):
             (gavel.folder / "data").symlink_to(disk / "data")
             for room_bytes in range(0, 4 << 20, 24 << 10):
                 filler = fill(disk, room_bytes)
-                process = start_without_waiting(gavel)
+                process = gavel.start_process("gavel")
                 wait_for(lambda: not process.running or is_ready(gavel.ports["frontend"]), 30,
                          "the start ends")
                 has_started = process.running
@@ -175,7 +165,7 @@ class People(Upgrade):
         for changes in range(1, 200, 2):
             with self.open("machine") as gavel:
                 data = gavel.folder / "data"
-                process = start_without_waiting(gavel)
+                process = gavel.start_process("gavel")
                 deadline_s = time.monotonic() + limit_s(30)
                 last = {}
                 while changes > 0 and self.copied not in process.log():
@@ -379,7 +369,7 @@ class Transactions(Upgrade):
                 shutil.move(path, gavel.folder / "own")
             gavel.processes["coordinator"].environment["DATA_DIR"] = "own"
 
-            start_without_waiting(gavel)
+            gavel.start_process("gavel")
             wait_for(lambda: is_ready(gavel.ports["gateway"]), 30, "the gateway is ready")
             self.assertEqual(self.read(gavel, "/api/transactions")["transactions"], [])
             waiting = gavel.call("GET", f"/transactions/{close['id']}", service="auction_service")

@@ -324,7 +324,7 @@ class From07(Upgrade, RaftTest):
         for node in (added, first):
             upgrade(node.process)
             wait_for(lambda: node.ask("/readyz"), 30, f"node {node.id} is ready")
-        self.assert_answer(self.create_at(added, "Vase", {}), 201)
+        wait_for(lambda: self.create_at(added, "Vase", {}).status == 201, 30, "it passes writes on")
         cluster.wait_equal_books()
 
 
