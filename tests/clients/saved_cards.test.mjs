@@ -827,7 +827,7 @@ describe('saved cards', () => {
       assert.equal((await api('POST', `${sale}/charges`, chargeOf(...guests))).code,
         'restore_unconfirmed');
       await done('POST', '/restore/confirm', { desk_payments_entered: true });
-      await eventually(async () => assert.equal((await get('/cards/found')).state, 'done'), SLOW_MS);
+      await eventually(async () => assert.equal((await get('/cards')).restore, undefined), SLOW_MS);
       await done('POST', `${sale}/charges`, chargeOf(...guests));
       await results(sale, ['succeeded', 'amount_changed', 'succeeded']);
       assert.deepEqual(guests.map((one) => taken(one).length), [1, 1]);
