@@ -411,7 +411,7 @@ scenario('a sale without fees has no word about them', async (dashboard) => {
     await expectText(main(dashboard), pattern);
     assert.doesNotMatch(await main(dashboard).innerText(), FEE_WORDS);
   };
-  await operator.request('PUT', '/api/house', { name: 'Hill School' });
+  await operator.request('PUT', '/api/house', { name: 'Hill School', tax_number: null });
   ({ sale } = await operator.request('POST', '/api/sales', { name: 'Fair', currency: 'GBP' }));
   const { id } = await operator.createAuction({
     name: 'Cake', sale_id: sale.id, starting_bid: 5, increments: 1, seller: `#${cora.number}`,

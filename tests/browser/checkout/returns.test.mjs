@@ -342,6 +342,8 @@ testOnce('a provider’s refund asks the desk, and not the guest', { timeout }, 
   const otto = await room.visit('Otto', 'operator', `#/operators/sales/${sale.id}/overview`);
   await otto.shows('.open-work', '1 refund needs a decision');
   await otto.follow(texts.work.decide);
+  await otto.shows('.party-notes', texts.checkout.decideRefund);
+  await expectCount(otto.page.locator('[name="undo"]'), 0); // real money has moved
   await otto.press(texts.checkout.decideRefund);
   await otto.press(texts.account.save, otto.dialog);
   await otto.shows('dialog', room.money(100), texts.checkout.reducesWanted);

@@ -170,7 +170,7 @@ async function pay(room, { ann, cleo, stripe }) {
   await ann.shows('.bill-balance', settlement.allPaid);
   ann.problems = ann.problems.filter((one) => !one.includes(`another host: ${stripe.url}/`));
   await cleo.shows('.party-panel', checkout.finish, words.arrived({ amount: room.money(378.3) }));
-  await expectCount(cleo.page.locator('[name="undo"]'), 0);
+  await expectCount(cleo.page.locator('[name="undo"]'), 1); // it was a test card
   await cleo.inspect('checkout');
 }
 

@@ -150,7 +150,9 @@ class SaleSteps(Steps):
         self._correct("credited", "void_result")
         self._with_key(invoice + "/issue", {}, ADMIN)  # a credit note, to the new address
         self._do("PATCH", statement, {"commission": [{"percent": 5}]}, ADMIN)
-        self._with_key(statement + "/payouts", {"amount": 500, "method": "transfer"}, ADMIN)
+        self._with_key(statement + "/payouts",
+                       {"amount": 500, "method": "transfer", "advance": True}, ADMIN)
+        self._with_key(statement + "/issue", {}, ADMIN)
 
         self._read_papers(sale)
         self.reads += [request("GET", one, None, buyer)
