@@ -286,8 +286,8 @@ TEST_CASE("cards: refunds and disputes are announced only from format 30 on") {
     b.accept(b.by_hand(-10));
     b.accept(b.disputed(CaseStatus::open));
     b.rules_version = format_version;
-    b.accept(b.by_hand(-20));
-    CHECK(b.announced() == Texts{"refund_recorded 20"});
+    b.accept(b.by_hand(-20, "re_1"));
+    CHECK(b.announced() == Texts{"refund_recorded 20 re_1"});
 }
 
 TEST_CASE("cards: a page that the provider does not know makes room, and can still be paid") {

@@ -377,6 +377,7 @@ TEST_CASE("charges: a rehearsal takes test cards, and no real ones") {
     OnlineSale b;
     SaleDetails details = evening();
     details.is_rehearsal = true;
+    details.card_limit_units = money(500).units;
     b.id = b.sale(details);
     b.accept(steer(b.id, SaleStep::open).action);
     b.accept(SetItem{.sale_id = b.id, .name = "Ticket", .price = money(50).units});
