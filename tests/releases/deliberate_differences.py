@@ -56,6 +56,14 @@ DELIBERATE = [
     Deliberate("0.8", "Allowing charges after a restore",
                r"(gateway|route|OpenAPI) POST /api/cards/confirm_restore\b", oldest="0.5"),
 
+    Deliberate("0.8", "Deleting an account",
+               r"OpenAPI DELETE /api/accounts/\{account\} 204 header Gavel-Warning: is missing$",
+               oldest="0.7"),
+    # The recorded keys belong to requests that have left out `notify`, and so mailed nobody.
+    Deliberate("0.8", "Mails about tickets",
+               r"gateway POST /api/sales/ID/(invoices/\d+/lines|tickets/release) status: was 200, "
+               r"is \{'status': 422, .*'gavel-error': 'key_reused'", oldest="0.4"),
+
     # A falling price goes back by the time for which the folder was not open.
     Deliberate("0.8", "Outages", r"webhook message auction\.extended: is new: ", after_s=7_200),
 

@@ -32,7 +32,6 @@ struct Event {
     std::string auction_id;
     std::string name;        // of the auction or the bidder; of an edit: the new one
     std::int64_t units = 0;  // of the bid or the price
-    bool is_paid = false;
 };
 using BidName = std::pair<std::string, std::int64_t>;  // the bidder and the units
 
@@ -60,6 +59,7 @@ class Log {
     std::vector<Win> wins() const;
 
   private:
+    bool read_paid_lots(const std::string& node);
     std::vector<const Event*> events_of(const Write& write) const;
     // What each account has to pay if no further bid is accepted. `after_bid` gets the sum of the
     // bidder after each bid.
@@ -73,6 +73,7 @@ class Log {
     World& world_;
     std::string log_id_;
     std::vector<Event> events_;
+    std::set<std::string> paid_lots_;
     std::map<std::string, std::vector<const Event*>> created_;  // by name
     std::map<std::string, std::vector<const Event*>> edited_;   // by name
     std::map<BidName, std::vector<const Event*>> bids_;
@@ -80,6 +81,24 @@ class Log {
 };
 
 // Reads the log from the node with the most entries; the others may still lack some.
+// The feed does not have these marks, because they are private.
+bool Log::read_paid_lots(const std::string& node) {
+    const std::string first = "/settlement?level=linearizable";
+    for (std::string target = first;;) {
+        const auto page = world_.read(node, target);
+        if (!page) return false;
+        for (const json& winner : page->at("winners")) {
+            for (const json& lot : winner.at("lots")) {
+                if (!lot.value("settlement", json::object()).contains("paid_at")) continue;
+                paid_lots_.insert(lot.at("auction_id").get<std::string>());
+            }
+        }
+        const json next = page->value("next", json());
+        if (!next.is_string()) return true;
+        target = first + "&after=" + next.get<std::string>();
+    }
+}
+
 bool Log::read() {
     std::string best;
     std::uint64_t head = 0;
@@ -91,6 +110,7 @@ bool Log::read() {
             best = node;
         }
     }
+    if (world_.accounts() != nullptr && !read_paid_lots(best)) return false;
     for (std::uint64_t after = 0; after < head;) {
         const auto page = world_.read(best, "/feed?after=" + std::to_string(after));
         if (!page) return false;
@@ -100,8 +120,7 @@ bool Log::read() {
                                type_of(event),
                                std::to_string(event["auction_id"].get<std::uint64_t>()),
                                event.value("bidder", event.value("name", "")),
-                               std::llround(event.value("amount", 0.0) * Money::units_per_whole),
-                               event.value("settlement", json::object()).contains("paid_at")});
+                               std::llround(event.value("amount", 0.0) * Money::units_per_whole)});
         }
         after = (*page)["index"];
     }
@@ -356,10 +375,11 @@ Log::Commitments Log::commitments(
     for (const auto& event : events_) {
         // After its end an auction can get another winner, with another price.
         if (event.type != "bid" && event.type != "settled") continue;
+        if (paid_lots_.contains(event.auction_id)) continue;  // it has freed the limit
         const Event*& highest = leading[event.auction_id];
         if (highest != nullptr) sums[highest->name] -= highest->units;
-        highest = event.is_paid ? nullptr : &event;  // a paid lot frees the limit
-        if (!event.is_paid) sums[event.name] += event.units;
+        highest = &event;
+        sums[event.name] += event.units;
         after_bid(event, sums[event.name]);
     }
     return sums;

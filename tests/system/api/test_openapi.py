@@ -821,8 +821,7 @@ class Walk(SystemTest):
                       {"email": "second@example.org", "replaces": present}, account=ann)
         self.walk("GET", account, 200, account=ann)
         self.walk("DELETE", account, 204, account=ann)
-        poster = self.walk("POST", "/api/links", 201,
-                           {"uses": 10, "limit": 50, "sale_id": None}).json["id"]
+        poster = self.walk("POST", "/api/links", 201, {"uses": 10, "limit": 50}).json["id"]
         self.walk_limits_of_sales()
         self.walk("POST", "/api/links", 201, {"account": self.operator.number})
         self.walk("GET", "/api/links", 200)

@@ -167,7 +167,9 @@ class Correction(InvoicesTest, MachinesTest):
         [clerk], [operator] = people(self.gavel, 1, "clerk"), people(self.gavel, 1, "operator")
         ann, bob, helper = self.entered(WRONG), self.by_mail(OWN), self.entered("h@example.org")
         path = f"/accounts/{ann.number}/email"
-        self.ask("PUT", path + "?by_operator=1", {"email": RIGHT}, 409, clerk.headers)
+        for query, status in ("", 409), ("?by_operator=1", 400):
+            self.ask("PUT", path + query, {"email": RIGHT, "replaces": WRONG}, status,
+                     clerk.headers)
         for replaces, status in ((None, 409), ("other@example.org", 409), (7, 400)):
             self.put(ann, RIGHT, status, replaces=replaces)
         self.correct_to(ann, OWN, 409)

@@ -206,14 +206,15 @@ class Guests(GalaTest):
     def test_a_posters_limit_counts_only_in_its_sale(self) -> None:
         dee, twin = (self.joined("/links", uses=9, limit=4000) for _ in range(2))
         later = self.sale(guest_limit=200, tickets_approve=True)
-        self.ask("POST", "/links", {"uses": 9, "limit": 4000}, 400)
-        self.ask("POST", "/links", {"uses": 9, "sale_id": "99"}, 400)
         self.ask("POST", f"/accounts/{twin.number}/merge", {"into": self.ann.number})
+        self.bid(self.open_lot(later), dee, 4000, 409)
         slip = self.joined("/accounts", limit=4000, sale_id=self.gala)
+        self.ask("POST", "/links", {"uses": 9, "sale_id": "99"}, 400)
         self.gavel.restart()
         for guest in dee, slip, twin:
             self.bid(self.open_lot(self.gala), guest, 4000)
             self.bid(self.open_lot(later), guest, 4000, 409)
+        self.bid(self.open_lot(self.gala), self.joined("/links", uses=9, limit=900), 900, 409)
         self.bid(self.open_lot(later), dee, 1, 409)
         self.ask("POST", "/sign_out", {}, 204, slip.headers)
         self.assertEqual(self.found("waiting=1", later), [dee.number])

@@ -118,7 +118,7 @@ class EventMails(ItemsTest, MachinesTest):
         self.assertRegex(text_of(self.server.mail_to(ANN, 2)),
                          r"(?s)Dinner\nGift, Roof\n.*/ticket\n.*Gift receipt G1.*Your gift: £25.00")
 
-    def test_mails_follow_the_seats_only_where_the_request_asks_for_that(self) -> None:
+    def test_mails_follow_the_seats_unless_the_request_declines_that(self) -> None:
         def last_text() -> str:
             return " ".join(text_of(self.server.mail_to(ANN, len(self.subjects(ANN)))).split())
 
@@ -158,7 +158,8 @@ class EventMails(ItemsTest, MachinesTest):
             {"account": bob.number, "invite": True, "send_ticket": False}]})
         self.assertEqual([self.subjects(address).count("Your ticket for Gala")
                           for address in (ANN, BOB, CY)], [1, 0, 0])
-        self.ask("POST", self.path + "/tickets/release", {"kinds": ["unpaid"]})
+        self.ask("POST", self.path + "/tickets/release",
+                 {"kinds": ["unpaid"], "buyers": [bob.name]})
         self.assertEqual(self.subjects(BOB)[1:], ["Your ticket for Gala is cancelled"])
 
     def test_a_changed_time_replaces_the_calendar_entry_and_needs_no_mail_server(self) -> None:
@@ -243,7 +244,7 @@ class EventMails(ItemsTest, MachinesTest):
         self.pay(bill, 55)
         self.refund(bill, 55, reduce_price=False)
         self.undo_last(bill)
-        self.ask("DELETE", self.ticket + "/orders/1")
+        self.ask("DELETE", self.ticket + "/orders/1", {"notify": False})
         self.announce()
         self.ask("POST", f"/accounts/{cy.number}/merge", {"into": bob.number})
         self.ask("DELETE", f"/accounts/{dee.number}", None, 204)

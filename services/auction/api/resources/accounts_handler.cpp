@@ -78,19 +78,14 @@ Role read_role(const Field& field) {
                       "role must be bidder, seller, clerk, auditor or operator");
 }
 
-// The sale for which a poster is made if its request names none; 0 if no sale is ahead, or if
-// several are and each caps the poster's guests anyway.
+// The sale for which a poster is made if its request names none: the newest one that is not closed.
+// 0 if there is none, or if there are several and each caps the poster's guests anyway.
 SaleId sale_of_poster(const SaleTable& sales, const AccountRights& rights) {
-    std::vector<SaleId> ahead;
+    std::set<SaleId> ahead;
     for (const auto& [id, sale] : sales.all()) {
-        if (sale.state != SaleState::closed && !sale.details.is_rehearsal) ahead.push_back(id);
+        if (sale.state != SaleState::closed && !sale.details.is_rehearsal) ahead.insert(id);
     }
-    if (ahead.size() > 1 && !rights.follows_sale) {
-        throw invalid_field("sale_id",
-                            "several sales are not closed: send the sale_id of the one in which "
-                            "the limit counts, or null for all sales");
-    }
-    return ahead.size() == 1 ? ahead.front() : 0;
+    return ahead.empty() || (ahead.size() > 1 && rights.follows_sale) ? 0 : *ahead.rbegin();
 }
 
 // Of new accounts. `is_poster`: they are created by a link with several uses.

@@ -580,7 +580,7 @@ class InvoicesHandler : public JSONRequestHandler {
         if (!add.is_in_full) add.amount = fields.at("amount").money();
         if (tax) add.tax = read_percent(*tax);
         add.text = read_invoice_text(fields, "text");
-        add.notifies = asks_to_notify(request) && names_line;
+        add.notifies = asks_to_notify(request) && fields.find("quantity").has_value();
         add.has_no_rate = kind == LineKind::discount && !tax && !names_line;
         const Sale& sale = sale_in(request);
         if (kind == LineKind::shipping && is_active_staff(caller_of(request)) &&
