@@ -414,6 +414,7 @@ test('a lot is sold again with its reserve, and twice only on purpose', { timeou
   const bidder = `#${(await room.seat('Ann Lee', '71')).number}`;
   const { auction: { id } } = await operator.request('POST', '/api/auctions',
     { sale_id: room.sale.id, name: 'Barometer', starting_bid: 50, reserve: 400 });
+  await room.api('POST', 'open', {});
   await operator.request('POST', `/api/auctions/${id}/bid`, { bidder, amount: 200 });
   await operator.request('POST', `/api/auctions/${id}/close`, {});
   const otto = await room.visit('Otto', 'operator', `#/auctions/${id}`);
@@ -446,6 +447,7 @@ test('an offer shows what the winner has paid', { timeout }, async (t) => {
   const [ann, bob] = [await room.seat('Ann Lee', '71'), await room.seat('Bob Ray', '72')];
   const { auction: { id } } = await operator.request('POST', '/api/auctions',
     { sale_id: room.sale.id, name: 'Barometer', starting_bid: 50 });
+  await room.api('POST', 'open', {});
   for (const [{ number }, amount] of [[ann, 60], [bob, 170]]) {
     await operator.request('POST', `/api/auctions/${id}/bid`, { bidder: `#${number}`, amount });
   }
@@ -454,7 +456,7 @@ test('an offer shows what the winner has paid', { timeout }, async (t) => {
   const otto = await room.visit('Otto', 'operator',
     `#/operators/sales/${room.sale.id}/checkout?show=offers`);
   await otto.page.getByRole('button', { name: /^Offer to Ann/ }).click();
-  await otto.shows('dialog', texts.settlement.offerHint, 'has already paid €160.00');
+  await otto.shows('dialog', 'has already paid €160.00', texts.settlement.offerHint);
   await otto.inspect('part-paid');
 });
 

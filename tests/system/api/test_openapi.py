@@ -151,6 +151,7 @@ class Walk(SystemTest):
             stream.wait(lambda events: any(event.type == "notice" for event in events), 10,
                         "a notice")
             sale = self.walk("GET", "/api/sales", 200).json["sales"][0]["id"]
+            self.walk("PATCH", "/api/sales/{sale_id}", 200, {"show_total": True}, sale_id=sale)
             with StreamReader(self.gavel.ports["gateway"],
                               f"/api/updates/stream?lots=&sale_id={sale}") as viewer:
                 viewer.wait(lambda events: any(event.type == "totals" for event in events), 10,
@@ -554,7 +555,9 @@ class Walk(SystemTest):
                 ("PATCH", invoice, 200, {"tax_exempt": True}),
                 ("POST", invoice + "/issue", 200, {}),
                 ("GET", invoice + "/payment_codes", 200, None),
-                ("POST", invoice + "/payments", 200, {**cash, "amount": 120}),
+                ("POST", invoice + "/payments", 200, cash),
+                ("GET", "/api/settlement", 200, None),
+                ("POST", invoice + "/payments", 200, {**cash, "amount": 119}),
                 ("POST", invoice + "/payments", 409, cash),
                 ("PATCH", statement, 200, {"commission": [{"percent": 5}]}),
                 ("POST", invoice + "/replace", 200, {}),

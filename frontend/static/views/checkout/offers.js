@@ -106,10 +106,11 @@ export function offerOf(lot, winner, { identity, store }, onChange) {
       content: [titleOf(lot, store), resultOf(lot, winner), ...paid, texts.settlement.offerHint,
         field.root],
       read: () => field.read({ currency }) ?? null,
-      send: (price, onRetry) => {
+      /** @returns {Promise<unknown>} */
+      send: (price, onRetry, status) => {
         const { auction_id: id } = lot;
         const fields = { bidder: next.bidder, price: price === next.price ? undefined : price };
-        return withTwiceDecided((twice) => withPriceDecided({ id, price, currency },
+        return withTwiceDecided((twice) => withPriceDecided({ id, price, currency }, status,
           (forced) => changeAuction(id, 'offer', { ...fields, ...twice, ...forced }, onRetry)));
       },
     }).then(onChange);

@@ -147,8 +147,9 @@ export class CopiesDialog {
       const bidder = await findBuyer();
       const { id, currency } = this.#lot;
       /** @type {{answer: Api.OneAuction} | null} */
-      const sent = await withPriceDecided({ id, price, currency }, (forced) => explained(
-        write('POST', `${auctionPath(id)}/copies`, { bidder, price, offer, ...forced }, onRetry)));
+      const sent = await withPriceDecided({ id, price, currency }, this.#status, (forced) => (
+        explained(write('POST', `${auctionPath(id)}/copies`, { bidder, price, offer, ...forced },
+          onRetry))));
       if (sent === null) return '';
       const number = sent.answer.auction.lot_number ?? '';
       const note = offer ? texts.copies.offered({ number }) : texts.copies.sold({ number });

@@ -11,22 +11,26 @@ import { texts } from '../../texts/staff_texts.js';
  * Since `force` overrides both the reserve and the buyer's limit, the question names both.
  * @template Result
  * @param {{id: string, price: number, currency: string | null}} sold
+ * @param {import('../../parts/form_status.js').FormStatus} status is blank during the question
  * @param {(decided: {force?: boolean}) => Promise<Result | null>} send
  * @returns {Promise<Result | null>}
  */
-export async function withPriceDecided({ id, price, currency }, send) {
+export async function withPriceDecided({ id, price, currency }, status, send) {
   try {
     return await send({});
   } catch (error) {
     if (!isRefusal(error, 'reserve_not_met', 'over_limit')) throw error;
     const isOverLimit = error.code === 'over_limit';
     const reasons = [isOverLimit && texts.copies.overLimit, await reserveWords(id, price, currency)];
+    status.show('');
     const insists = await confirm({
       title: isOverLimit ? texts.correcting.forceTitle : texts.copies.reserveTitle,
       action: isOverLimit ? texts.copies.sell : texts.copies.usePrice,
       body: reasons.filter(Boolean).join(' '), danger: true,
     });
-    return insists ? send({ force: true }) : null;
+    if (!insists) return null;
+    status.show(texts.shell.sending, 'waiting');
+    return send({ force: true });
   }
 }
 
