@@ -63,7 +63,7 @@ TEST_CASE("included tax: an exempt buyer pays the net price, and an issued order
     g.done(
         {.action = SetItem{.sale_id = g.id, .item = GalaBook::seat, .price_includes_tax = false}});
     CHECK(g.total_pence() == 11'900);
-    g.book_seats(1);
+    g.done({.action = PlaceOrder{g.id, "#1", GalaBook::seat, 1, 11'900 * penny}});
     CHECK(g.total_pence() == 11'900 + 14'161);
 }
 

@@ -72,6 +72,9 @@ DELIBERATE = [
         r"gateway GET /api/history(\?\S+)? json\.events: had \d+ elements, has \d+$",
         r"gateway GET /api/updates/stream snapshot\.events: had \d+ elements, has \d+$",
         r"go_gateway \S+ \S+GetHistory json\.history: had \d+ elements, has \d+$")),
+    Deliberate("0.8", "Unmet reserves",
+               r'\w+ GET (/api)?/auctions/ID/proof text: the UNSOLD lot lacks '
+               r'\{"opens":\d+,"field":"reserve",'),
 
     # A falling price goes back by the time for which the folder was not open.
     Deliberate("0.8", "Outages", r"webhook message auction\.extended: is new: ", after_s=7_200),

@@ -119,6 +119,7 @@ class Folder:
         proofs = list(filter(is_proof, self.recording["reads"]))
         self.assertGreater(len(proofs), 20)
         for proof in proofs:
+            verify_once(proof["response"]["text"])  # as that release has issued it
             verify_once(send(gavel, proof["request"]).text)
 
     def test_two_starts_give_the_recorded_responses_and_new_writes_their_results(self):

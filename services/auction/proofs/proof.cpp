@@ -140,6 +140,8 @@ void ProofWriter::append_openings(const Auction& auction, std::string& out) {
 // such a reserve already, and the replay needs it.
 bool ProofWriter::opens_reserve(const Auction& auction, Money reserve) const {
     if (!misses_reserve_) return true;
+    // A reserve can rise only before the first bid, so a lower one than the last had no effect.
+    if (reserve < auction.rules_or_plain().reserve.value_or(reserve)) return false;
     return reached_ && highest_maximum_ >= reserve && reached_->contains(auction, {"", reserve}, 0);
 }
 

@@ -61,6 +61,17 @@ def changed_cells(recorded: str, actual: str, place: str) -> Iterator[Difference
                 yield Difference(f"{place}.{column}", f"was {was!r}, is {cell!r}")
 
 
+def changed_lines_of_proof(recorded: str, actual: str, place: str) -> Iterator[Difference]:
+    """Names each line that is gone, with the outcome of the lot."""
+    before, now = recorded.splitlines(True), actual.splitlines(True)
+    outcome = "".join(re.findall(r'"outcome":"(\w+)"', recorded)[:1]) or "open"
+    for line in before:
+        if line not in now:
+            yield Difference(place, f"the {outcome} lot lacks {line.strip()}")
+    if [line for line in before if line in now] != now:
+        yield Difference(place, f"was {recorded!r:.500}, is {actual!r:.500}")
+
+
 def differences(recorded: Any, actual: Any, place: str,
                 is_new_write: bool = False) -> Iterator[Difference]:
     def changed(expected: Any) -> Difference:
@@ -94,6 +105,8 @@ def differences(recorded: Any, actual: Any, place: str,
     elif place.endswith(" /api/log/head text"):
         if END_OF_LOG.sub("", recorded) != END_OF_LOG.sub("", actual):
             yield changed(recorded)
+    elif place.endswith("/proof text"):
+        yield from changed_lines_of_proof(recorded, actual, place)
     elif place.endswith("format=csv text"):
         yield from changed_cells(recorded, actual, place)
     elif recorded != actual and not (MOMENTARY.search(place) or
