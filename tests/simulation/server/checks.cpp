@@ -32,6 +32,8 @@ struct Event {
     std::string auction_id;
     std::string name;        // of the auction or the bidder; of an edit: the new one
     std::int64_t units = 0;  // of the bid or the price
+    std::string summary;     // of a correction
+    std::string sale_id;     // if the event describes its lot
 };
 using BidName = std::pair<std::string, std::int64_t>;  // the bidder and the units
 
@@ -120,7 +122,9 @@ bool Log::read() {
                                type_of(event),
                                std::to_string(event["auction_id"].get<std::uint64_t>()),
                                event.value("bidder", event.value("name", "")),
-                               std::llround(event.value("amount", 0.0) * Money::units_per_whole)});
+                               std::llround(event.value("amount", 0.0) * Money::units_per_whole),
+                               event.value("summary", ""),
+                               event.value("details", json::object()).value("sale_id", "")});
         }
         after = (*page)["index"];
     }
@@ -281,11 +285,11 @@ void Log::check_notices() const {
 
 // The history omits the lots of discarded sales.
 std::size_t events_in_history(const std::vector<Event>& events) {
-    std::set<std::uint64_t> sales;
+    std::set<std::string> sales;
     for (const Event& event : events) {
         if (event.summary == discarded_sale_summary) sales.insert(event.sale_id);
     }
-    std::set<std::uint64_t> discarded;
+    std::set<std::string> discarded;
     for (const Event& event : events) {
         if (sales.contains(event.sale_id)) discarded.insert(event.auction_id);
     }
