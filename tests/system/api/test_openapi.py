@@ -871,8 +871,9 @@ class OpenAPI(Walk):
                     self.api.validate(schema, example)
 
     def test_examples_of_requests_are_accepted(self):
-        self.allow_fault("delivery of notice .* to webhook", "the example names no real receiver")
+        self.allow_fault("delivery of notice .* to webhook", "no receiver listens")
         self.allow_fault("takes no mails: Failed to connect", "no mail server listens")
+        nowhere = f"https://127.0.0.1:{free_port()}"
         for (method, path), operation in self.api.operations.items():
             if "requestBody" not in operation:
                 continue
@@ -882,7 +883,9 @@ class OpenAPI(Walk):
                     self.api.validate(media["schema"], example["value"])
                     if "{" not in path:
                         [self.operator] = people(self.gavel, 1, "operator")  # one of them signs out
-                        answer = self.ask(method, path, example["value"])
+                        # Gavel would call the outside hosts that the examples name.
+                        body = re.sub(r'https://[^/"]+', nowhere, json.dumps(example["value"]))
+                        answer = self.ask(method, path, json.loads(body))
                         # The examples have a used link, unknown lots, no signature, or no setup link.
                         expected = {"/api/sign_in": 410, "/api/sign_in/check": 410,
                                     "/api/settlement": 404, "/api/stripe/webhook": 400,
