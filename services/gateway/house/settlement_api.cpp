@@ -56,7 +56,7 @@ std::string page_query(const JSONRequest& request) {
     return query;
 }
 
-// Earlier releases did not read the body of a request for reminders, so it may be anything.
+// Nullopt for all debtors. The body is optional.
 std::optional<std::set<AccountNumber>> read_chosen_accounts(const JSONRequest& request) {
     const json body = try_parse_json(request.body());
     const auto field = body.is_object() ? Fields(body).find("accounts") : std::nullopt;

@@ -210,8 +210,9 @@ class Evening:
     def deliver_to_a_corrected_address(self):
         [card] = self.ask("POST", "/accounts", {}, 201)["accounts"]
         stranger, account = sign_in(self.gavel, card["link"], "Bob"), f"/accounts/{card['number']}"
-        for email in ("bop@example.org", "bob@example.org"):
-            self.ask("PUT", account + "/email", {"email": email}, 204)
+        self.ask("PUT", account + "/email", {"email": "bop@example.org"}, 204)
+        self.ask("PUT", account + "/email",
+                 {"email": "bob@example.org", "replaces": "bop@example.org"}, 204)
         self.ask("GET", "/me/invoices", None, 401, stranger)
         self.ask("PUT", account + "/address", {"address": "2 Quarry Lane"}, 204)
         week = self.ask("POST", "/sales", {"name": "Week", "currency": "GBP", "delivery": True},

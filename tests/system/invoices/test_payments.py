@@ -126,10 +126,11 @@ class Mails(InvoicesTest, MachinesTest):
         self.assertIn('Your bill for "Gala"', self.mail("bob@example.org", "Please pay £25.00"))
         self.assertIn("In all: £82.67", self.mail("ann@example.org", "Won: 2 lots"))
 
-    def test_a_request_for_reminders_may_have_any_body_as_in_earlier_releases(self) -> None:
+    def test_a_request_for_reminders_is_refused_if_its_body_is_unreadable(self) -> None:
         self.gavel = self.machine()
-        for body in ("no JSON", '{"note": ' + "[" * 100 + "]" * 100 + "}"):
-            self.assertEqual(self.ask("POST", "/settlement/reminders", body, 202), {"reminded": 0})
+        for body in ("no JSON", "[7]", '{"accounts": ' + "[" * 100 + "]" * 100 + "}"):
+            self.ask("POST", "/settlement/reminders", body, 400)
+        self.assertEqual(self.ask("POST", "/settlement/reminders", None, 202), {"reminded": 0})
 
 
 class CashBoxes(GalaTest):

@@ -84,14 +84,15 @@ class Live(LiveTest):
         path = f"/history?auction_id={self.lot}&shape=full"
         wait_for(lambda: acts(self.ask("GET", path)["events"]) == expected, 10, "the history")
 
-    def test_unfit_fields_are_refused_in_a_sale_and_ignored_outside(self) -> None:
+    def test_unfit_fields_are_refused_in_a_sale_and_outside(self) -> None:
         lot = {"name": "Lamp", "starting_bid": 1, "live": True}
         for unfit in ({"buy_now_price": 9}, {"duration_seconds": 60}, {"proxy": False},
                       {"format": "vickrey"}, {"units": 0}, {"live": "yes"},
                       {"units": 2, "live": False}):
             error = self.ask("POST", "/auctions", {**lot, **unfit, "sale_id": self.gala}, 400)
             self.assertIn(next(iter(unfit)), error["error"])
-            self.assertNotIn("live", self.ask("POST", "/auctions", lot | unfit, 201)["auction"])
+            self.assertRegex(self.ask("POST", "/auctions", lot | unfit, 400)["error"],
+                             "^(live|units) is only for a lot of a sale")
         self.lot = self.open_lot(self.sale(currency="JPY"), live=True, starting_bid=1000)
         self.assert_has(self.read()["live"], ask=1000, step=25)
         self.ask("PATCH", f"/sales/{self.gala}", {"video_url": "javascript:alert(1)"}, 400)
