@@ -146,6 +146,10 @@ constexpr RoutePolicy with_secret_in_path(RoutePolicy changed) {
 constexpr std::string_view of_lot =
     "starting_bid closes_at seller currency increments buy_now_price buy_now_policy "
     "hammer_tax_percent value live";
+constexpr std::string_view of_relisted_lot =
+    "sale_id sell_twice starting_bid closes_at duration_seconds opens_at seller currency format "
+    "increments proxy soft_close dutch retractions buy_now_price buy_now_policy hammer_tax_percent "
+    "value live units";
 constexpr std::string_view of_item =
     "price levels stock max_per_buyer goal value tax_percent available_in_preview admits "
     "available_after_close price_includes_tax seats on_sale_until";
@@ -348,7 +352,7 @@ std::vector<Route> rest_routes() {
         {"POST", "/api/auctions/<auction_id>/offer", first(operators),
          audited("bidder seconds price force sell_twice"), &RelayAPI::write},
         {"POST", "/api/auctions/<auction_id>/relist", first(by_log(sellers)),
-         audited_with_credential("sale_id starting_bid seller sell_twice"), &RelayAPI::write},
+         audited_with_credential(of_relisted_lot), &RelayAPI::write},
         {"POST", "/api/auctions/<auction_id>/copies", by_log(desk),
          audited("bidder price offer seconds force"), &RelayAPI::write},
         {"POST", "/api/auctions/<auction_id>/offer/accept", first(by_log(bidders)),

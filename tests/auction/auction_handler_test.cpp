@@ -478,7 +478,7 @@ TEST_CASE("a key means one command, however the JSON of its request was written"
         {"/auctions",
          {R"({"name":"Lamp","starting_bid":5,"reserve":9,"currency":"EUR"})",
           R"({"currency":"EUR","reserve":9.0,"starting_bid":5e0,"name":"L\u0061mp"})",
-          R"({"name":"Lamp","starting_bid":5.0,"reserve":9,"currency":"EUR","note":1,)"
+          R"({"name":"Lamp","starting_bid":5.0,"reserve":9,"currency":"EUR",)"
           R"("duration_seconds":"0","description":""})"},
          R"({"name":"Lamp","starting_bid":5,"reserve":8,"currency":"EUR"})"},
         {auction + "/bid",

@@ -202,8 +202,12 @@ TEST_CASE("a suspended account can only read and sign out") {
     SetAccount suspend{1};
     suspend.state = AccountState::suspended;
     s.apply(suspend);
-    for (const std::string& target : {path + "/bid", path + "/close", std::string("/auctions")}) {
-        const auto refused = s.post(target, R"({"name":"Lamp","starting_bid":5,"amount":60})", ann);
+    const std::pair<std::string, const char*> writes[] = {
+        {path + "/bid", R"({"amount":60})"},
+        {path + "/close", "{}"},
+        {"/auctions", R"({"name":"Lamp","starting_bid":5})"}};
+    for (const auto& [target, body] : writes) {
+        const auto refused = s.post(target, body, ann);
         CHECK(refused->status() == 403);
         CHECK(error_of(refused) == "suspended");
     }

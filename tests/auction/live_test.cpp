@@ -229,10 +229,11 @@ TEST_CASE("live: a copy is a lot of its own at the same price, and an undo disca
     b.done(b.online("ann", 20));
     CHECK(b.code(b.act({LiveAct::sell})) == OutcomeCode::reserve_not_met);
     b.perform({.act = LiveAct::sell, .force = true});
-    b.perform({LiveAct::pass_out, "slip"});
+    CHECK(b.code(b.act({LiveAct::pass_out, "slip"})) == OutcomeCode::below_reserve);
+    b.perform({.act = LiveAct::pass_out, .bidder = "slip", .force = true});
     b.perform({LiveAct::undo});
     b.perform({LiveAct::finish});
-    b.perform({LiveAct::pass_out, "bob"});
+    b.perform({.act = LiveAct::pass_out, .bidder = "bob", .force = true});
     CHECK(b.catalogue() == "1: ann 20; 1A: bob 20; ");
     CHECK(b.total(b.sale_id) == 240);
     b.check_proofs();

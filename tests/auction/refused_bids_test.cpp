@@ -142,10 +142,15 @@ TEST_CASE("bids, purchases and retractions after the end are refused with the re
                                               R"("buy_now_price":90,"retractions":true})");
         const std::string path =
             "/auctions/" + parse_json(made->body())["auction"]["id"].get<std::string>();
-        REQUIRE(s.post(path + end.first, only_ann, testing::as_operator())->status() == 200);
+        const auto body_for = [](std::string_view action) {
+            if (action == "/bid") return ann_60;
+            return action == "/buy_now" || action == "/retract" ? only_ann : "{}";
+        };
+        REQUIRE(s.post(path + end.first, body_for(end.first), testing::as_operator())->status() ==
+                200);
         for (const char* action : {"/bid", "/buy_now", "/retract"}) {
             CAPTURE(action);
-            const auto refused = s.post(path + action, ann_60, testing::as_operator());
+            const auto refused = s.post(path + action, body_for(action), testing::as_operator());
             CHECK(refused->status() == 409);
             CHECK(parse_json(refused->body())["error"] == end.second);
         }

@@ -335,7 +335,8 @@ TEST_CASE("a link is refused if it cannot be as requested") {
         {R"({"expires_at":1600000000})", wrong_time},
         {R"({"expires_at":1800000000})", wrong_time},
         {R"({"account":1,"uses":5})",
-         "role, limit and uses are not allowed in a link to an existing account: leave them out"},
+         "role, limit, sale_id and uses are not allowed in a link to an existing account: leave "
+         "them out"},
         {R"({"account":0})", "account must be the number of an account"},
     };
     for (const auto& row : rows) {
@@ -410,7 +411,7 @@ TEST_CASE("without the accounts service, people have no names, and go on bidding
     const auto created = ask("POST", "/api/auctions", {{"name", "Lamp"}, {"starting_bid", 50}}, {});
     const std::string id = parse_json(created->body())["auction"]["id"];
     CHECK(ask("POST", "/api/auctions/" + id + "/bid", {{"amount", 60}}, ann)->status() == 200);
-    CHECK(ask("DELETE", "/api/accounts/1", {}, ann)->status() == 404);
+    CHECK(ask("DELETE", "/api/accounts/1", json::object(), ann)->status() == 404);
 }
 
 TEST_CASE("operators and auditors read the audit log") {

@@ -123,7 +123,8 @@ class Rehearsal {
         const std::string key = key_of(route);
         const std::string of_lot = "POST /api/auctions/<auction_id>/";
         const bool needs_owner = key == "PATCH /api/auctions/<auction_id>" ||
-                                 key == of_lot + "close" || key.ends_with("/reserve");
+                                 key == of_lot + "close" || key == of_lot + "relist" ||
+                                 key.ends_with("/reserve");
         const bool has_account = who.number != 0;
         std::string path(route.pattern);
         const auto fill = [&path](const std::string& parameter, const auto& value) {
@@ -196,7 +197,8 @@ class Rehearsal {
         if (key.find("/gift_receipt") != std::string::npos) {
             return with(nothing, 409);  // nothing was paid
         }
-        if (key.ends_with("/items") || key.ends_with("<item_id>")) return with({{"name", "Seat"}});
+        if (key.ends_with("/items") || (key.starts_with("PATCH") && key.ends_with("<item_id>")))
+            return with({{"name", "Seat"}});
         if (key.ends_with("/copies")) return with(others, 404);  // the lot has no sale
         if (key.ends_with("/screen")) return with({{"show", "sponsors"}});
         if (key.ends_with("/reserve_warning")) return {path + "?price=5"};

@@ -85,10 +85,15 @@ void check_mails(World& world, const std::vector<Win>& wins) {
     for (const Win& win : wins) {
         const std::string& address = addresses[win.winner];
         if (address.empty()) continue;
+        // If the lot goes to another bidder before the mail is sent, it says that instead.
+        const bool is_lost = std::ranges::any_of(wins, [&win](const Win& other) {
+            return &other > &win && other.auction_id == win.auction_id;
+        });
         const auto has_mail = [&](const std::string& to) {
             const auto& inbox = world.mail_server().inbox(to);
-            return std::any_of(inbox.begin(), inbox.end(), [&win](const Mail& mail) {
-                return mail.subject.starts_with("Won: ") &&
+            return std::any_of(inbox.begin(), inbox.end(), [&](const Mail& mail) {
+                return (mail.subject.starts_with("Won: ") ||
+                        (is_lost && mail.subject.starts_with("No longer yours: "))) &&
                        mail.text.find('"' + win.title + '"') != std::string::npos;
             });
         };

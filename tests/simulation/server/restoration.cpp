@@ -393,7 +393,7 @@ class Restoration {
         note("invoice number " + std::to_string(number), buyer);
         queue_.run_until(queue_.now_us() + World::second_us);  // the views follow
         // A tag names an entry of the log, and only one lot was closed there.
-        const Response shown = demand(gateway_, {"GET", "/api" + path + "?level=linearizable"});
+        const Response shown = demand(gateway_, {"GET", "/api" + path});
         note("entity tag " + std::string(shown.headers.find("ETag").value_or("")), buyer);
         return {"/sales/" + sale, invoice};
     }

@@ -302,7 +302,10 @@ void Treasurer::check_statement_numbers(const std::vector<std::uint64_t>& number
 
 void Treasurer::check_payments(const std::string& target, const json& payments) const {
     std::vector<std::int64_t> shown;
-    for (const json& payment : payments) shown.push_back(cents_of(payment["amount"]));
+    for (const json& payment : payments) {
+        // The other methods are those of other clients.
+        if (payment["method"] == "cash") shown.push_back(cents_of(payment["amount"]));
+    }
     const auto made = paid_cents_.find(target);
     const auto expected = made == paid_cents_.end() ? std::vector<std::int64_t>() : made->second;
     if (shown == expected) return;
