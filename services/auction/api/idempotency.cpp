@@ -1,6 +1,7 @@
 #include "services/auction/api/idempotency.h"
 
 #include <algorithm>
+#include <concepts>
 
 #include "common/base/bytes.h"
 #include "common/base/json.h"
@@ -9,6 +10,7 @@
 #include "common/http/client/forwarding.h"
 #include "services/auction/book/action_traits.h"
 #include "services/auction/book/heads.h"
+#include "services/auction/json/fees_json.h"
 
 namespace gavel::auction {
 namespace {
@@ -44,6 +46,36 @@ void append_path(std::string& out, const JSONRequest& request, const Action& act
     out += end;
 }
 
+nlohmann::json member_of_body(const JSONRequest& request, const char* name) {
+    const nlohmann::json body = try_parse_json(request.body());
+    return body.is_object() ? body.value(name, nlohmann::json()) : nlohmann::json();
+}
+
+// Leaves out what the handler has put in the place of omitted fields. That comes from the book or
+// from the defaults of a release, so it can be something else when the request is repeated.
+std::uint64_t fingerprint_as_sent(const JSONRequest& request, const Action& action) {
+    return visit_requested(action, [&]<class T>(const T& known) {
+        if constexpr (requires { known.notifies; }) {
+            T as_sent = known;
+            as_sent.notifies = member_of_body(request, "notify") == true;
+            return fingerprint_of(as_sent);
+        } else if constexpr (std::same_as<T, ChangeDelivery>) {
+            ChangeDelivery as_sent = known;
+            if (member_of_body(request, "tax_percent").is_null()) as_sent.tax = 0;
+            return fingerprint_of(as_sent);
+        } else if constexpr (std::same_as<T, EditSale>) {
+            EditSale as_sent = known;
+            const nlohmann::json fees = member_of_body(request, "fees");
+            const nlohmann::json defaults = member_of_body(request, "defaults");
+            if (known.fees && fees.is_object()) as_sent.fees = read_fees({fees, "fees"});
+            if (known.defaults) as_sent.defaults = defaults.empty() ? "" : json_text(defaults);
+            return fingerprint_of(as_sent);
+        } else {
+            return fingerprint_of(action);
+        }
+    });
+}
+
 }  // namespace
 
 std::optional<IdempotencyKey> read_idempotency(const JSONRequest& request, const Action& action,
@@ -51,7 +83,7 @@ std::optional<IdempotencyKey> read_idempotency(const JSONRequest& request, const
     const auto key = read_write_key(request);
     if (!key) return std::nullopt;
     const std::string* const sender = account ? &*account : bidder_of(action);
-    IdempotencyKey read{"", std::string(*key), fingerprint_of(action)};
+    IdempotencyKey read{"", std::string(*key), fingerprint_as_sent(request, action)};
     read.scope.reserve(usual_scope_bytes);
     append_path(read.scope += "POST ", request, action);
     if (sender != nullptr) {

@@ -112,6 +112,19 @@ class SaleFields(SystemTest):
                          ({"commission": commission, "lot_fee": 2}, {"increments": 10}))
         self.assertEqual(edited(fees=None, defaults=None), ({}, {}))
 
+    def test_an_edit_of_some_fees_is_replayed_after_the_others_have_changed(self) -> None:
+        sale = self.write("POST", "/api/sales", "sale", {"name": "Gala", "currency": "EUR"})
+        path, key = f"/api/sales/{sale['id']}", {**OPERATOR, "Idempotency-Key": "edit"}
+        edit = {"fees": {"lot_fee": 2}, "defaults": {"increments": 10}}
+        self.assert_answer(self.gavel.call("PATCH", path, edit, key), 200)
+        later = self.write("PATCH", path, "sale", {
+            "fees": {"lot_fee": 3, "hammer_tax_percent": 7}, "defaults": {"proxy": True}})
+        again = self.gavel.call("PATCH", path, edit, key)
+        self.assert_answer(again, 200)
+        self.assertEqual(again.json["sale"]["fees"], later["fees"])
+        for other in ({"fees": {"lot_fee": 4}}, {"defaults": {"increments": 20}}):
+            self.assert_answer(self.gavel.call("PATCH", path, edit | other, key), 422)
+
     def test_of_two_unusable_fields_the_same_one_is_refused_as_in_earlier_releases(self) -> None:
         for first, second in (("terms", "fees"), ("description", "cover"), ("goal", "rehearsal")):
             answer = self.gavel.call("POST", "/api/sales", {

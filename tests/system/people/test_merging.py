@@ -106,6 +106,21 @@ class Merging(InvoicesTest, MachinesTest):
                 client.request("PUT", "/settings/key_batch", {"value": "1"}, CLUSTER), 200)
         self.assert_requests_count_once()
 
+    def test_a_return_that_omits_notify_counts_once_under_either_number(self) -> None:
+        sale = self.sale(fees={})
+        self.ask("POST", f"/sales/{sale}/items", {"name": "Seat", "price": 30}, 201)
+        self.ask("POST", f"/sales/{sale}/items/1/orders",
+                 {"bidder": self.twin.name, "quantity": 3}, 201)
+
+        def give_back(person: Person) -> dict:
+            return self.ask("POST", invoice_path(sale, person) + "/lines",
+                            {"kind": "discount", "line": 1, "quantity": 1}, 200,
+                            {**OPERATOR, "Idempotency-Key": "return"})
+
+        give_back(self.twin)
+        self.merge()
+        self.assert_has(give_back(self.ann)["invoice"], total=60)
+
     def test_a_line_of_the_spare_account_keeps_its_id_under_that_number(self) -> None:
         sale = self.sale()
         old, kept = invoice_path(sale, self.twin), invoice_path(sale, self.ann)

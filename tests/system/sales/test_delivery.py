@@ -67,6 +67,15 @@ class Desk(DeliveryTest, RestoreTest):
             invoice = self.ask("PUT", self.delivery + "/postage", postage)["invoice"]
             self.assert_has(invoice["delivery"], tax_percent=percent)
 
+    def test_a_postage_without_a_rate_is_replayed_after_the_rate_has_changed(self) -> None:
+        self.choose_delivery(self.ann)
+        path, key = self.delivery + "/postage", {**OPERATOR, "Idempotency-Key": "postage"}
+        self.ask("PUT", path, {"amount": 5}, 200, key)
+        self.ask("PUT", path, {"amount": 6, "tax_percent": 19})
+        invoice = self.ask("PUT", path, {"amount": 5}, 200, key)["invoice"]
+        self.assert_has(invoice["delivery"], tax_percent=19)
+        self.ask("PUT", path, {"amount": 5, "tax_percent": 7}, 422, key)
+
     def test_bad_input_and_an_outdated_postage_change_nothing(self) -> None:
         self.choose_delivery(self.ann)
         seen = self.gavel.call("GET", "/api" + self.bill, None, OPERATOR).headers["etag"]

@@ -72,6 +72,24 @@ std::vector<Action> payments_under_each_number(const RecordPayment& payment,
     return forms;
 }
 
+// A fingerprint has `notify` and the tax of a postage as the request has stated them, which can
+// differ from its action (api/idempotency.cpp).
+std::optional<Action> other_form_as_sent(const Action& action) {
+    return visit_requested(action, []<class T>(const T& known) -> std::optional<Action> {
+        if constexpr (requires { known.notifies; }) {
+            T as_sent = known;
+            as_sent.notifies = !known.notifies;
+            return as_sent;
+        } else if constexpr (std::is_same_v<T, ChangeDelivery>) {
+            T as_sent = known;
+            as_sent.tax = 0;
+            return as_sent;
+        } else {
+            return std::nullopt;
+        }
+    });
+}
+
 // Copies of the command's action with each number of its subject.
 std::vector<Action> under_each_number(const Command& command, const AccountTable& accounts) {
     const auto subject = merged_subject(command, accounts);
@@ -84,6 +102,7 @@ std::vector<Action> under_each_number(const Command& command, const AccountTable
         each_subject(forms.emplace_back(command.action), [&](std::string& name) {
             if (subject->is(name)) name = other;
         });
+        if (auto as_sent = other_form_as_sent(forms.back())) forms.push_back(*std::move(as_sent));
     }
     return forms;
 }
