@@ -59,19 +59,11 @@ DELIBERATE = [
     Deliberate("0.8", "Deleting an account",
                r"OpenAPI DELETE /api/accounts/\{account\} 204 header Gavel-Warning: is missing$",
                oldest="0.7"),
-    # The recorded keys belong to requests that have left out `notify`, and so mailed nobody.
-    Deliberate("0.8", "Mails about tickets",
-               r"gateway POST /api/sales/ID/(invoices/\d+/lines|tickets/release) status: was 200, "
-               r"is \{'status': 422, .*'gavel-error': 'key_reused'", oldest="0.4"),
     *(Deliberate("0.8", "Private totals", change, oldest="0.4") for change in (
-        r"gateway \w+ /api/sales\S* json\.(sale|sales\[\])\."
-        r"(raised(\.\w+)?|items_total): is missing",
-        r"gateway \w+ /api/sales/ID/\S+ json\.(item|items\[\])\.total: is missing")),
-    # Each recording has one discarded lot, with five events.
-    *(Deliberate("0.8", "Discarded sales", change, oldest="0.3") for change in (
-        r"gateway GET /api/history(\?\S+)? json\.events: had \d+ elements, has \d+$",
-        r"gateway GET /api/updates/stream snapshot\.events: had \d+ elements, has \d+$",
-        r"go_gateway \S+ \S+GetHistory json\.history: had \d+ elements, has \d+$")),
+        r"gateway \w+ /api/sales\S* json\.(sale|sales\[\])\.raised(\.\w+)?: is missing;",
+        r"gateway \w+ /api/sales/ID/\S+ json\.(item|items\[\])\.total: is missing;")),
+    Deliberate("0.8", "Discarded sales", r".*: lacks the events of the lot 'rehearsed'$",
+               oldest="0.3"),
     Deliberate("0.8", "Unmet reserves",
                r'\w+ GET (/api)?/auctions/ID/proof text: the UNSOLD lot lacks '
                r'\{"opens":\d+,"field":"reserve",'),

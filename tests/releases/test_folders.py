@@ -18,7 +18,7 @@ import time
 from pathlib import Path
 
 from deliberate_differences import accidental
-from recording.comparison import Difference, differences, lost_metrics, place_of
+from recording.comparison import Difference, as_seen_by_house, differences, lost_metrics, place_of
 from recording.exchange import request, response_of, send
 from recording.folder import BACKUP, open_folder, read_json, recorded_releases
 from recording.installation import ADMIN, Installation
@@ -101,6 +101,8 @@ class Folder:
         while True:
             found = list(differences(recorded, response_of(send(gavel, sent)),
                                      place_of(sent), is_new_write))
+            if ADMIN.items() <= sent["headers"].items():
+                found = list(map(as_seen_by_house, found))
             lags = may_lag and self.accidental(found)
             if not lags or time.monotonic() > deadline_s:
                 return found
@@ -119,7 +121,9 @@ class Folder:
         proofs = list(filter(is_proof, self.recording["reads"]))
         self.assertGreater(len(proofs), 20)
         for proof in proofs:
-            verify_once(proof["response"]["text"])  # as that release has issued it
+            # Of a long proof, the recording has only the hash, which the replay has compared.
+            if "sha256" not in proof["response"]:
+                verify_once(proof["response"]["text"])  # as that release has issued it
             verify_once(send(gavel, proof["request"]).text)
 
     def test_two_starts_give_the_recorded_responses_and_new_writes_their_results(self):

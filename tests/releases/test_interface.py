@@ -8,7 +8,7 @@ import unittest
 
 from deliberate_differences import DELIBERATE, Deliberate, accidental
 from recording.clock import clock_at, remove_shared_memory
-from recording.comparison import Difference, OpenAPI, differences, lost_metrics
+from recording.comparison import Difference, OpenAPI, as_seen_by_house, differences, lost_metrics
 from recording.folder import RELEASES, latest_release, read_json
 from recording.interface import commands_in, settings_in
 
@@ -112,6 +112,17 @@ class Comparison(unittest.TestCase):
                             ([{"amount": 1, "time": "2"}], "x.bids[].time"),
                             ([], "x.bids"), ([{"amount": 1, "time": 2}] * 2, "x.bids")):
             self.assertEqual(self.places(recorded, {"bids": bids}), [place])
+
+    def test_a_history_that_lacks_a_lot_is_still_compared(self):
+        vase, box = ({"auction_id": name, "payload": name} for name in ("Vase", "Box"))
+        found = differences([vase, box], [box | {"payload": "Bag"}], "snapshot.events")
+        self.assertEqual([detail for _, detail in found],
+                         ["lacks the events of the lot 'Vase'", "was 'Box', is 'Bag'"])
+
+    def test_only_others_than_the_house_may_lose_a_private_total(self):
+        lost = Difference("gateway GET /api/sales/ID json.sale.raised", "is missing; it was {}")
+        self.assertEqual(accidental("0.7", [lost]), [])
+        self.assertEqual(len(accidental("0.7", [as_seen_by_house(lost)])), 1)
 
     def test_a_metric_keeps_its_port_type_and_labels(self):
         metric = {"type": "counter", "labels": ["route"]}

@@ -35,6 +35,7 @@ NEW_WRITE = re.compile(r" headers\.(etag|gavel-receipt)$"
                        r"|/parcels json\.invoice\.delivery\.parcels\[\]\.id$")
 # Requests after the start add rows, whose time varies, before the stored ones.
 AUDIT_ROWS = re.compile(r" /api/audit\S* json\.rows$")
+HISTORY = re.compile(r"(/api/history\S* json\.events|snapshot\.events|GetHistory json\.history)$")
 # These say nothing about stored data: metrics, the wording of errors, and most headers.
 INTERFACE = re.compile(r"^metric | json\.(error|type|title|detail)$"
                        r"| headers\.(?!(etag|gavel-error|gavel-receipt|idempotent-replayed)$)")
@@ -47,6 +48,21 @@ def is_interface(place: str) -> bool:
 def place_of(request: Request) -> str:
     path = re.sub(r"\d{5,}", "ID", request["path"])
     return f"{request['service']} {request['method']} {path} "
+
+
+def as_seen_by_house(found: Difference) -> Difference:
+    """A member that has become private must still be there for the house."""
+    return found._replace(detail=re.sub("^is missing;", "is missing for the house;", found.detail))
+
+
+def lost_lots(recorded: list[dict], actual: list[dict]) -> dict[str, list[dict]]:
+    """The recorded events of each lot that a history no longer has."""
+    present = {event["auction_id"] for event in actual}
+    lost: dict[str, list[dict]] = {}
+    for event in recorded:
+        if event["auction_id"] not in present:
+            lost.setdefault(event["auction_id"], []).append(event)
+    return lost
 
 
 def changed_cells(recorded: str, actual: str, place: str) -> Iterator[Difference]:
@@ -97,6 +113,11 @@ def differences(recorded: Any, actual: Any, place: str,
         if AUDIT_ROWS.search(place):
             recorded = [row for row in recorded if not isinstance(row["time"], dict)]
             actual = actual[len(actual) - len(recorded):]
+        if HISTORY.search(place):
+            lost = lost_lots(recorded, actual)
+            for events in lost.values():
+                yield Difference(place, f"lacks the events of the lot {events[0]['payload']!r}")
+            recorded = [event for event in recorded if event["auction_id"] not in lost]
         if len(recorded) != len(actual) and not MOMENTARY.search(place):
             yield Difference(place, f"had {len(recorded)} elements, has {len(actual)}")
             return
