@@ -299,7 +299,9 @@ class From07(Upgrade, RaftTest):
         token = {"Gavel-Cluster-Token": leader.process.environment["CLUSTER_TOKEN"]}
         self.assert_answer(leader.call("PUT", "/settings/superseded", {"value": "1"}, token), 200)
         confirmation = ("/restore/confirm", {"extend_seconds": 600})
-        self.assert_answer(post_as_house(leader, *confirmation), 503)
+        refusal = post_as_house(leader, *confirmation)
+        self.assert_answer(refusal, 503)
+        self.assertEqual(refusal.json["code"], "not_upgraded")
         cluster.wait_equal_books()
 
         upgrade(old.process)

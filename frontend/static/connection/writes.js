@@ -158,6 +158,8 @@ async function sendUntilAnswered(method, path, body, headers, onRetry) {
     // A rate limit that stops a repetition does not tell what became of the lost attempt.
     const isPutOff = lost > 0 && response?.status === TOO_OFTEN;
     if (reply !== null && !isFailure(response.status) && !isPutOff) return reply;
+    // An upgrade takes longer than all attempts.
+    if (attempt === 1 && response?.headers.get('Gavel-Error') === 'not_upgraded') return reply;
 
     if (reply === null) lost += 1;
     if (lost === LOST_ATTEMPTS || attempt === UNAVAILABLE_ATTEMPTS) {

@@ -36,6 +36,7 @@ const BY_CODE = {
   winner_unnamed: texts.live.winnerUnnamed,
   sale_paused: texts.errors.salePaused,
   restore_waiting: texts.errors.restoreWaiting,
+  not_upgraded: texts.errors.notUpgraded,
   terms_not_accepted: texts.errors.termsNotAccepted,
   not_approved: texts.errors.donationAtDesk,
   donation_over_limit: texts.errors.donationAtDesk,

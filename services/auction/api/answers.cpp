@@ -284,9 +284,13 @@ Response answer_for(SubmitError refusal) {
         case SubmitError::end_undecided:
             return JSONResponse::unavailable(
                 "this auction may get more time because of an outage, try again");
-        case SubmitError::old_node:
-            return JSONResponse::unavailable(
-                "this is not possible until all nodes of the cluster are upgraded", 60);
+        case SubmitError::old_node: {
+            auto response = JSONResponse::error(
+                {503, "not_upgraded"},
+                "this is not possible until all nodes of the cluster are upgraded");
+            response.headers.set("Retry-After", "60");
+            return response;
+        }
         case SubmitError::none: break;
     }
     // Not 503, which would say that nothing was done.

@@ -53,6 +53,27 @@ scenario('a paddle that has bid moves only after a question', async (room, words
   await room.expectGuests('paddle', ['102', '101']);
 });
 
+scenario('the desk is told at once that a new guest must wait for an upgrade', async (room, words) => {
+  const desk = await room.visit('Cleo', 'clerk', room.at('guests'));
+  let attempts = 0;
+  await desk.page.route('**/api/accounts', (route) => {
+    if (route.request().method() !== 'POST') return route.fallback();
+    attempts += 1;
+    if (attempts > 1) return route.fallback();
+    return route.fulfill({
+      status: 503, headers: { 'Gavel-Error': 'not_upgraded', 'Retry-After': '60' },
+      json: { error: 'not all nodes are upgraded', code: 'not_upgraded' },
+    });
+  });
+  await desk.press(words.add);
+  await desk.fill({ name: 'Ann' });
+  await desk.press(words.add, desk.dialog);
+  await desk.shows('dialog', 'The servers are being upgraded, so nothing was saved');
+  assert.equal(attempts, 1);
+  await desk.confirm(words.add);
+  await room.expectGuests('name', ['Ann']);
+});
+
 scenario('many guests get paddles, slips and invitations at once', async (room, words, mails) => {
   const [zoe] = [await room.list('Zoe'), await room.list('Ann'),
     await room.list('Bob', { paddle: '2' })];
