@@ -45,12 +45,11 @@ async function readUnlisted(id) {
  * @param {Model['identity']} identity
  */
 export function refreshSalesWithAccount(sales, identity) {
-  /** @type {string | null} */
-  let reader = null;
+  const readerNow = () => `${identity.account?.number} ${identity.account?.role}`;
+  let reader = identity.isKnown ? readerNow() : null;
   identity.listen(() => {
     if (!identity.isKnown) return;
-    const now = `${identity.account?.number} ${identity.account?.role}`;
-    if (reader !== null && now !== reader) sales.refresh();
-    reader = now;
+    if (reader !== null && reader !== readerNow()) sales.refresh();
+    reader = readerNow();
   });
 }

@@ -2,6 +2,7 @@
 // force, but never their amounts, since the desk can sign in as her. The amounts come from this
 // browser's receipts.
 
+import { voidedAt } from './auction.js';
 import { offersOf } from './receipts.js';
 import { isSealed } from './rules.js';
 
@@ -21,7 +22,8 @@ export function ownOffer(lot, identity) {
   const sent = offersOf(identity.name).filter(({ auction_id: id }) => id === lot.id);
   // Anybody can use a free name, so the server does not say whether it has a sealed bid.
   if (isSealed(lot) && identity.hasFreeName) {
-    return sent.length === 0 ? null : { amount: Math.max(...sent.map(({ amount }) => amount)) };
+    const valid = sent.filter(({ time }) => time > voidedAt(lot, identity));
+    return valid.length === 0 ? null : { amount: Math.max(...valid.map(({ amount }) => amount)) };
   }
   if (timesUs === undefined) return null;
   const amounts = timesUs.map((timeUs) => (

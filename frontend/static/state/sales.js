@@ -2,6 +2,7 @@
 // they are read again when their lots change state.
 
 import { REFRESH_RETRY_MS, RESTORE_POLL_MS, SALES_DELAY_MS } from '../limits.js';
+import { hasBids } from './auction.js';
 import { pauseAllLots } from './rules.js';
 
 /** @typedef {Api.Sale} Sale */
@@ -31,6 +32,8 @@ export class Sales {
   /** @type {string[]} sales that the user has reached by a link, which the list may leave out */
   #linked = [];
   #isLinkedUnread = false;
+  /** @type {Set<string>} the sales in which the page has seen a lot get its first bid */
+  #withBids = new Set();
   #asked = 0;
   #answered = 0; // the newest request with an answer
   /** @type {ReturnType<typeof setTimeout> | null} */
@@ -47,8 +50,8 @@ export class Sales {
     this.#read = read;
     store.listen({
       auction: (before, after) => {
-        if (!this.#isOutdatedBy(before, after)) return;
-        this.refreshSoon(Boolean(after.live));
+        if (this.#notesFirstBid(before, after)) this.refreshSoon(true);
+        else if (this.#isOutdatedBy(before, after)) this.refreshSoon(Boolean(after.live));
       },
       discarded: () => this.#refreshIn(SALES_DELAY_MS),
     });
@@ -164,6 +167,19 @@ export class Sales {
     if (before === undefined) return this.#loaded && !this.#byId.has(after.sale_id);
     return before.rules?.state !== after.rules?.state
       || before.corrections.length !== after.corrections.length;
+  }
+
+  /**
+   * True once for each sale. Its fees can have risen until then, and cannot rise afterwards.
+   * @param {Lot | undefined} before
+   * @param {Lot} after
+   */
+  #notesFirstBid(before, after) {
+    const { sale_id: id } = after;
+    if (id === null || this.#withBids.has(id)) return false;
+    if (before === undefined || hasBids(before) || !hasBids(after)) return false;
+    this.#withBids.add(id);
+    return true;
   }
 
   /** @param {number} milliseconds */

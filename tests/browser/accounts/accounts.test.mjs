@@ -616,7 +616,7 @@ scenario('every page for accounts fits a phone', async (dashboard) => {
   }
 });
 
-// This one is last, because a sale changes the pages of the house.
+// These are last, because a sale changes the pages of the house.
 scenario('no bid is sent under fees that were raised unseen', async (dashboard) => {
   const { sale } = await operator.request('POST', '/api/sales',
     { name: 'Fees', currency: 'USD', fees: { premium: [{ percent: 10 }] } });
@@ -632,4 +632,33 @@ scenario('no bid is sent under fees that were raised unseen', async (dashboard) 
   await dashboard.dialog.getByRole('button', { name: /anyway$/ }).click();
   await expectText(dashboard.bidStatus, /^The fees have changed/);
   assert.deepEqual((await operator.request('GET', `/api/auctions/${lot.id}`)).auction.bids, []);
+});
+
+scenario('a page learns of fees that rose before the first bid of another', async (dashboard) => {
+  const { sale } = await operator.request('POST', '/api/sales',
+    { name: 'More fees', currency: 'USD', fees: { premium: [{ percent: 10 }] } });
+  const lot = await operator.createAuction({ sale_id: sale.id, name: 'Mat', starting_bid: 10 });
+  await operator.request('POST', `/api/sales/${sale.id}/open`, {});
+  await joinAs(dashboard, 'bidder', 'Gus');
+  await dashboard.go(`#/auctions/${lot.id}`);
+  await expectText(dashboard.sale, /with premium/);
+  await dashboard.untilIdle();
+  await operator.request('PATCH', `/api/sales/${sale.id}`, { fees: { premium: [{ percent: 50 }] } });
+  await (await operator.invite('Hal', null)).placeBid(lot.id, 100);
+  await expectText(dashboard.sale, /\$1[5-9]\d(\.\d\d)? with premium/);
+});
+
+scenario('a visitor who signs in as staff gets the unlisted sales', async (dashboard) => {
+  await operator.request('POST', '/api/sales', { name: 'Quiet', currency: 'USD', listed: false });
+  await dashboard.untilIdle();
+  await dashboard.page.reload(); // the browser now remembers that nobody is signed in
+  await dashboard.untilIdle();
+  const listed = [];
+  await dashboard.page.route(/api\/sales\?/, async (route) => {
+    const response = await route.fetch();
+    listed.push(...(await response.json()).sales.map(({ name }) => name));
+    await route.fulfill({ response });
+  });
+  await joinAs(dashboard, 'auditor', 'Ida');
+  await eventually(() => assert.ok(listed.includes('Quiet')));
 });
