@@ -34,8 +34,8 @@ export class ConfirmedAction {
     this.root = element('div', { className: 'confirmed-action' }, this.#button, this.#status);
   }
 
-  // outcome: the result of the action, in a sentence. terms: what the user agrees to; perform() gets
-  // those from the moment at which the dialog opened.
+  // outcome: the result of the action, in a sentence. terms: what the user agrees to; perform()
+  // gets those from the moment at which the dialog opened.
   draw({ possible, name, outcome, terms, action = this.#action }) {
     this.#terms = terms;
     this.#button.hidden = !possible;

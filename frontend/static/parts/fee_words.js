@@ -22,8 +22,8 @@ export function dueWords(lot, price) {
  * @param {number} price
  * @param {Fees} fees
  * @param {string | null} currency
- * @returns {string | null}
  * @param {number} [billed] the cost for this buyer, if the server has calculated it
+ * @returns {string | null}
  */
 export function costWords(price, fees, currency, billed) {
   if (!Number.isFinite(price)) return null;

@@ -20,8 +20,8 @@ export class StandingStrip {
     this.root = element('p', { className: 'standing data' });
   }
 
-  // offer: see ownOffer(). hasConsent: the house may charge her saved card, so only her bill can say
-  // how she pays.
+  // offer: see ownOffer(). hasConsent: the house may charge her saved card, so only her bill can
+  // say how she pays.
   draw(auction, offer = null, fees = {}, hasConsent = false) {
     const standing = this.#standings.of(auction);
     this.root.hidden = standing === null || isAfterHammer(auction);

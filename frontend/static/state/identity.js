@@ -68,8 +68,8 @@ export class Identity {
 
   get hasFreeName() { return this.name !== '' && !this.name.startsWith('#'); }
 
-  // The open lots on which the user has a maximum or a sealed bid: their ids, each with the times of
-  // those bids in microseconds.
+  // The open lots on which the user has a maximum or a sealed bid: their ids, each with the times
+  // of those bids in microseconds.
   get secretBids() {
     const { name, lots } = this.#secretBids;
     return new Map(name === this.name ? lots.map((lot) => [lot.auction_id, lot.times_us]) : []);

@@ -215,7 +215,7 @@ test('in a house with card payments', async (t) => {
     await gala.operator.request('POST', items,
       { name: 'Dinner', price: 45, admits: true, available_in_preview: true });
     const ann = await gala.visit('Ann', 'bidder', `#/sales/${sale.id}/tickets`, 100);
-    await ann.shows('.order-view', 'A rehearsal never charges a card');
+    await ann.shows('.order-view', 'A rehearsal never charges a real card');
     await ann.press('Buy 1 ticket for €45');
     await ann.shows('.ticket-card', gala.texts.sales.rehearsal({ name: 'Trial' }));
     await gala.operator.request('DELETE', `${items}/1/orders/1`);

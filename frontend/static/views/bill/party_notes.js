@@ -22,7 +22,7 @@ export function buyerNotes(invoice) {
   ].filter(Boolean).join(' · ');
   return [
     invoice.card_page_open && invoice.balance > 0 ? texts.paying.pageOpen : '',
-    invoice.payments.some(({ test, undone }) => test && !undone) ? texts.paying.hasTestPayments : '',
+    invoice.payments.some((one) => one.test && !one.undone) ? texts.paying.hasTestPayments : '',
     ...(isClear ? [] : cases.map((one) => caseWords(one, currency))),
     invoice.waiting_gift === undefined ? ''
       : texts.work.receiptWaits({ amount: moneyOf(invoice.waiting_gift, currency) }),

@@ -17,7 +17,7 @@ import { displayName, NAME_PENDING } from '../../state/account_names.js';
 import { isPaid } from '../../state/settlement.js';
 import { texts } from '../../texts/staff_texts.js';
 import { withPriceDecided } from '../corrections/reserve_question.js';
-import { withTwiceDecided } from '../corrections/twice_question.js';
+import { withTwiceDecided } from '../selling/twice_question.js';
 import { titleOf } from '../settlement/statement.js';
 
 /** @typedef {{bidder: string, lots: Api.SettledLot[]}} Winner bidder '': the unsold lots */
@@ -111,7 +111,8 @@ export function offerOf(lot, winner, { identity, store }, onChange) {
         const { auction_id: id } = lot;
         const fields = { bidder: next.bidder, price: price === next.price ? undefined : price };
         return withTwiceDecided((twice) => withPriceDecided({ id, price, currency }, status,
-          (forced) => changeAuction(id, 'offer', { ...fields, ...twice, ...forced }, onRetry)));
+          (forced) => changeAuction(id, 'offer', { ...fields, ...twice, ...forced }, onRetry)),
+        status);
       },
     }).then(onChange);
   }, 'link-button');

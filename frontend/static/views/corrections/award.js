@@ -5,7 +5,7 @@ import { isRefusal } from '../../connection/requests.js';
 import { correct } from '../../connection/staff_requests.js';
 import { confirm } from '../../parts/confirmation.js';
 import { texts } from '../../texts/staff_texts.js';
-import { withTwiceDecided } from './twice_question.js';
+import { withTwiceDecided } from '../selling/twice_question.js';
 
 /** @type {Api.ErrorCode[]} */
 const NEED_FORCE = ['below_price', 'reserve_not_met', 'over_limit'];

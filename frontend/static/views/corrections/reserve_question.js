@@ -7,7 +7,7 @@ import { confirm } from '../../parts/confirmation.js';
 import { texts } from '../../texts/staff_texts.js';
 
 /**
- * Sends a request, and repeats it with `force` if the user insists. Otherwise it resolves with null.
+ * Sends a request, and repeats it with `force` if the user insists. Resolves with null if not.
  * Since `force` overrides both the reserve and the buyer's limit, the question names both.
  * @template Result
  * @param {{id: string, price: number, currency: string | null}} sold
@@ -21,7 +21,8 @@ export async function withPriceDecided({ id, price, currency }, status, send) {
   } catch (error) {
     if (!isRefusal(error, 'reserve_not_met', 'over_limit')) throw error;
     const isOverLimit = error.code === 'over_limit';
-    const reasons = [isOverLimit && texts.copies.overLimit, await reserveWords(id, price, currency)];
+    const ofReserve = await reserveWords(id, price, currency);
+    const reasons = [isOverLimit && texts.copies.overLimit, ofReserve];
     status.show('');
     const insists = await confirm({
       title: isOverLimit ? texts.correcting.forceTitle : texts.copies.reserveTitle,

@@ -71,8 +71,9 @@ export class GuestSaver {
    * @returns {Promise<Card[]>}
    */
   async #create(fields) {
+    const inSale = { ...fields, sale_id: saleOfLimit(this.#sale) };
     /** @type {{answer: Api.Cards}} */
-    const { answer } = await this.#send('POST', '', { ...fields, sale_id: saleOfLimit(this.#sale) });
+    const { answer } = await this.#send('POST', '', inSale);
     return answer.accounts;
   }
 

@@ -22,13 +22,13 @@ import { countCategories } from '../../state/list_order.js';
 import { fieldsWhere } from '../../state/lot_fields.js';
 import { loadJson, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
-import { withTwiceDecided } from '../corrections/twice_question.js';
 import { FormGroups } from '../frame/form_groups.js';
 import { withFoundSeller } from '../guest_fields/consignors.js';
 import { CatalogueFields, catalogueValues } from './catalogue_fields.js';
 import { LotPreview } from './lot_preview.js';
 import { ImageField } from './image_field.js';
 import { OF_SALE, RuleOptions, ruleValues } from './rule_options.js';
+import { withTwiceDecided } from './twice_question.js';
 
 const DRAFT = 'gavel.draft';
 const DAYS = 7; // until the end, unless the seller chooses another one
@@ -332,7 +332,7 @@ export class LotForm {
       // The form has shown the old reserve and consignor, so an empty field means none.
       const emptied = { reserve: null, ...this.#model.identity.isOperator && { seller: null } };
       return withTwiceDecided((twice) => (
-        relistLot(purpose.id, { ...emptied, ...lot, ...twice }, onRetry)));
+        relistLot(purpose.id, { ...emptied, ...lot, ...twice }, onRetry)), this.#status);
     }, (answer) => {
       if (answer === null) return '';
       if (isEdit) return this.#saved(purpose);
