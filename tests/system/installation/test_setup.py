@@ -64,7 +64,7 @@ class Rights(SetupTest):
         [other], [clerk] = people(gavel, 1, "operator"), people(gavel, 1, "clerk")
         admin = {"Authorization": f"Bearer {ADMIN_TOKEN}"}
         to_owner = {"account": owner.number, "keep_others": True}
-        self.assert_answer(gavel.call("POST", "/api/links", {**to_owner, "setup": True}, admin), 400)
+        self.assert_answer(gavel.call("POST", "/api/links", to_owner | {"setup": True}, admin), 400)
         tag = setup_link(gavel).rpartition(".")[2]
         links = {"gavel link": operators_link(gavel),
                  "a device link": link_of("/api/me/device_link", {}, owner.headers),
