@@ -156,7 +156,8 @@ class Filler {
     std::string account(const std::string& name) {
         std::string& number = accounts_[name];
         if (number.empty()) {
-            const json created = gateway_.call("POST", "/api/accounts", R"({"count":1})");
+            // The sample bids are above the sample sale's guest_limit.
+            const json created = gateway_.call("POST", "/api/accounts", R"({"limit":null})");
             number = json_text(created.at("accounts").at(0).at("number"));
             gateway_.call("PATCH", "/api/accounts/" + number, json_text(json{{"name", name}}));
         }
