@@ -12,7 +12,7 @@ from urllib.parse import urlsplit
 from harness.accounts import ACCOUNTS, Person, internal_ports, public_ports, write
 from harness.command import run_gavel, verified
 from harness.fake_stripe import fake_stripe
-from harness.gavel_process import ROOT, Platform
+from harness.gavel_process import OPERATOR, ROOT, Platform
 from harness.health import wait_verdict
 from harness.http_client import call
 from harness.invoices import InvoicesTest, invoice_path
@@ -81,7 +81,11 @@ class WaitTest(MachinesTest, InvoicesTest):
         return receiver
 
     def status_of(self, lot: str) -> str:
-        return self.ask("GET", f"/auctions/{lot}?level=linearizable")["auction"]["status"]
+        """As the node has it, since the gateway's view can lag."""
+        answer = self.gavel.call("GET", f"/auctions/{lot}?level=linearizable", None, OPERATOR,
+                                 "auction_service")
+        self.assert_answer(answer, 200)
+        return answer.json["auction"]["status"]
 
     def check_lost_bids(self, separate: bool) -> None:
         """The backup has Ann's bid of 10, but not the 210 with which Bob has won."""

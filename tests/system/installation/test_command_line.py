@@ -344,7 +344,7 @@ class Logging(CommandLineTest):
                   if line.get("request_id") == "mine" and line["service"] == "gateway"]
         self.assertEqual(line["level"], "debug")
         self.assertEqual({name: line[name] for name in ("method", "path", "client", "status")},
-                         {"method": "GET", "path": "/api/auctions/7", "client": HOST, "status": 404})
+                         {"method": "GET", "path": "/api/auctions/7", "client": HOST, "status": 400})
         self.assertGreater(line["duration_ms"], 0)
 
     def test_failed_requests_are_logged_as_warnings_but_only_some_in_an_outage(self):

@@ -7,7 +7,7 @@ import re
 
 from harness.accounts import ACCOUNTS, change, people
 from harness.command import run_gavel
-from harness.gavel_process import Platform
+from harness.gavel_process import OPERATOR, Platform
 from harness.invoices import InvoicesTest, invoice_path
 from harness.machines import MachinesTest
 from harness.mail_server import text_of
@@ -46,7 +46,8 @@ class LiveTest(InvoicesTest):
         return self.ask("POST", f"/auctions/{self.lot}/bid", body, status, headers)
 
     def log_index(self) -> int:
-        return self.gavel.call("GET", "/api/auctions?level=linearizable").headers["gavel-index"]
+        return self.gavel.call("GET", "/auctions?level=linearizable", None, OPERATOR,
+                               "auction_service").headers["gavel-index"]
 
 
 class Live(LiveTest):
