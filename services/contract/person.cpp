@@ -56,18 +56,22 @@ void forget_removed_desk_emails(nlohmann::json& person) {
     }
 }
 
+// Calls `visit` with each object of `person` that can have an address and a tax number.
+void each_addressee(nlohmann::json& person, const auto& visit) {
+    visit(person);
+    for (const char* const list : {"former", "rehearsals"}) {
+        if (!person.contains(list)) continue;
+        for (nlohmann::json& entry : person[list]) visit(entry);
+    }
+}
+
 // Calls `visit` with each postal address of `person`, which it may change.
 void each_postal_address(nlohmann::json& person, const auto& visit) {
-    const auto visit_own = [&visit](nlohmann::json& owner) {
+    each_addressee(person, [&visit](nlohmann::json& owner) {
         if (owner.contains("address")) visit(owner["address"]);
         if (!owner.contains("parcel_addresses")) return;
         for (nlohmann::json& address : owner["parcel_addresses"]) visit(address);
-    };
-    visit_own(person);
-    for (const char* const list : {"former", "rehearsals"}) {
-        if (!person.contains(list)) continue;
-        for (nlohmann::json& entry : person[list]) visit_own(entry);
-    }
+    });
 }
 
 std::string postal_key_of(const nlohmann::json& address) {
@@ -197,6 +201,11 @@ nlohmann::json with_addresses_of_origin(nlohmann::json person, const nlohmann::j
                                         std::uint64_t origin) {
     each_postal_address(person, [&](nlohmann::json& address) {
         if (stored_origin(holder, postal_key_of(address)) != origin) address = "";
+    });
+    each_addressee(person, [](nlohmann::json& owner) {
+        const bool is_hidden =
+            owner.contains("tax_number") && text_member(owner, "address").empty();
+        if (is_hidden) owner["tax_number"] = "";
     });
     return person;
 }

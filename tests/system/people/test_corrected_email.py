@@ -56,7 +56,8 @@ class Correction(InvoicesTest, MachinesTest):
         return set(re.findall(r"\w+ Street", str(answers)))
 
     def move(self, person: Person, address: str) -> None:
-        self.ask("PUT", f"/accounts/{person.number}/address", {"address": address}, 204,
+        self.ask("PUT", f"/accounts/{person.number}/address",
+                 {"address": address, "tax_number": "Tax number of " + address}, 204,
                  person.headers)
 
     def test_an_entered_address_leads_only_to_the_postal_address_that_its_reader_gave(self) -> None:

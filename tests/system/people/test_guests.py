@@ -281,6 +281,13 @@ class Guests(GalaTest):
             self.ask("DELETE", path, None, 204)
         self.ask("DELETE", f"/accounts/{self.clerk.number}", None, 204)
 
+    def test_a_consignor_with_a_lot_on_sale_is_deleted_only_with_force(self) -> None:
+        self.open_lot(self.gala, seller=self.cy.name)
+        path = f"/accounts/{self.cy.number}"
+        self.assert_has(self.ask("GET", path + "/unsettled")["sales"][0], open_lots=1)
+        self.assertIn("sells 1 lot", self.ask("DELETE", path, None, 409)["error"])
+        self.ask("DELETE", path, {"force": True}, 204)
+
     def test_only_its_owner_and_operators_read_what_an_account_has_not_settled(self) -> None:
         self.order(self.item(price=25, admits=True), self.bob, quantity=2)
         self.ask("POST", "/accounts/2/merge", {"into": 1})

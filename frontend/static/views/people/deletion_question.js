@@ -40,6 +40,7 @@ function factsOf(row) {
   });
   if (row.tickets > 0) facts.push(texts.operators.holdsTickets({ sale, count: row.tickets }));
   if (row.waiting_receipts > 0) facts.push(texts.operators.losesReceipt({ sale }));
+  if (row.open_lots) facts.push(texts.operators.sellsLots({ sale, count: row.open_lots }));
   if (row.unsent_parcels) facts.push(texts.parcels.awaited({ sale }));
   return facts;
 }

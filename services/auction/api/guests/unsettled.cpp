@@ -1,5 +1,6 @@
 #include "services/auction/api/guests/unsettled.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -25,11 +26,13 @@ struct UnsettledSale {
     std::int64_t tickets = 0;
     std::int64_t waiting_receipts = 0;
     std::int64_t unsent_parcels = 0;
+    std::int64_t open_lots = 0;  // that the account has consigned
 };
 
 // A ledger is archived only when its sale is closed and settled, so the book has all that matter.
 std::vector<UnsettledSale> unsettled_sales(const AuctionBook& book, AccountNumber holder) {
     const std::int64_t now_us = book.public_clock().at(book.time_us());
+    const Person person = book.accounts().person(holder);
     std::vector<UnsettledSale> found;
     for (const auto& [id, sale] : book.sales().all()) {
         if (sale.details.is_rehearsal) continue;
@@ -45,8 +48,13 @@ std::vector<UnsettledSale> unsettled_sales(const AuctionBook& book, AccountNumbe
         if (sale.state != SaleState::closed || sale.details.announcement.starts_at_us > now_us) {
             one.tickets = tickets_of(sale, book.accounts(), holder);
         }
+        one.open_lots = std::ranges::count_if(sale.lots, [&](const Sale::Lot& place) {
+            const Auction* const lot = book.find(place.id);
+            return lot != nullptr && !is_over(lot->status) &&
+                   person.is(lot->rules_or_plain().seller);
+        });
         if (one.invoice_balance != 0 || one.statement_balance != 0 || one.tickets != 0 ||
-            one.waiting_receipts != 0 || one.unsent_parcels != 0) {
+            one.waiting_receipts != 0 || one.unsent_parcels != 0 || one.open_lots != 0) {
             found.push_back(one);
         }
     }
@@ -107,6 +115,8 @@ std::string unsettled_text(const std::vector<UnsettledSale>& sales, std::int64_t
             facts.push_back("waits for " + counted_text(one.waiting_receipts, "gift receipt") +
                             place);
         }
+        if (one.open_lots != 0)
+            facts.push_back("sells " + counted_text(one.open_lots, "lot") + place);
         if (one.unsent_parcels != 0) facts.push_back("waits for a parcel" + place);
         if (one.tickets != 0)
             facts.push_back("holds " + counted_text(one.tickets, "ticket") + place);
@@ -138,6 +148,7 @@ Task<Response> unsettled_response(AuctionHouse* house, AccountNumber number) {
                 row.number("tickets", one.tickets);
                 row.number("waiting_receipts", one.waiting_receipts);
                 if (one.unsent_parcels != 0) row.number("unsent_parcels", one.unsent_parcels);
+                if (one.open_lots != 0) row.number("open_lots", one.open_lots);
             }
         }
         members.number("unpaid_lots", *lots);
