@@ -83,6 +83,7 @@ class Correction(InvoicesTest, MachinesTest):
             sign_in(self.gavel, self.ask("POST", "/me/device_link", {}, 201,
                                          stranger.headers)["link"]),
             sign_in(self.gavel, link_in(self.server.mail_to("second@example.org")))]
+        self.allow_mails_at_least_once()  # the old address is being told of the change
         self.gavel.restart()
         for reader in readers:
             self.assertEqual(self.postal_addresses(bill, reader), set())
