@@ -27,8 +27,8 @@ DELIBERATE = [
                r"gateway POST /api/restore/confirm status: was 200, is \{'status': 422, "
                r".*'gavel-error': 'key_reused'", oldest="0.6"),
     Deliberate("0.8", "Backups are on by default",
-               r"gateway GET /api/setup json\.backup: was None, is \{.*/scheduled-backup'",
-               oldest="0.5"),
+               r"gateway GET /api/setup json\.backup: was None, is \{.*/scheduled-backup"
+               r"('| was made, but no node has the pictures )", oldest="0.5"),
 
     *(Deliberate("0.8", "Adding a node", removed, oldest="0.7") for removed in (
         "setting RAFT_JOIN: is missing", "option --add of members: is missing")),

@@ -69,6 +69,11 @@ class Folder:
 
     def open(self, seconds_later, **settings):
         self.allow_fault(*ABSENT_RECEIVERS)
+        if self.archive.name.startswith("export"):
+            self.allow_fault("was made, but no node has the pictures", "an export has only the log")
+        if self.archive.name.startswith("restored"):
+            # Its sales have payments of test cards, so it takes the step of a staging server.
+            settings["STRIPE_TEST_SALES"] = "1"
         self.later_s = seconds_later
         setup = self.recording["setup"]
         return open_folder(EXECUTABLE, self.archive,

@@ -117,7 +117,10 @@ def differences(recorded: Any, actual: Any, place: str,
             lost = lost_lots(recorded, actual)
             for events in lost.values():
                 yield Difference(place, f"lacks the events of the lot {events[0]['payload']!r}")
+            is_full = place.endswith("snapshot.events") and len(recorded) == len(actual)
             recorded = [event for event in recorded if event["auction_id"] not in lost]
+            if is_full:  # a snapshot has the newest events, so older ones have taken those places
+                actual = actual[len(actual) - len(recorded):]
         if len(recorded) != len(actual) and not MOMENTARY.search(place):
             yield Difference(place, f"had {len(recorded)} elements, has {len(actual)}")
             return
