@@ -111,7 +111,8 @@ class SignedReceipts(RaftTest):
         path = f"/api/auctions/{lot}/receipt"
         for headers, status in (({}, 401), ({"Authorization": "Bearer 616e6e.1.00"}, 401),
                                 (bob, 404), (OPERATOR, 403)):
-            self.assert_answer(gavel.call("GET", path + "?bidder=ann", headers=headers), status)
+            self.assert_answer(gavel.call("GET", path, headers=headers), status)
+            self.assert_answer(gavel.call("GET", path + "?bidder=ann", headers=headers), 400)
         receipt = self.receipt(gavel, lot, ann, opening)
         self.close(gavel, lot)
         status, said = self.verify(gavel, lot, receipt)
