@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/base/json.h"
+#include "services/contract/api/operation.h"
 #include "services/gateway/gateway_service.h"
 #include "services/gateway/route_table.h"
 #include "services/notifier/notifier_service.h"
@@ -294,10 +295,20 @@ TEST_CASE("no public route accepts a revoked credential at a node that has not h
     gateway.done(of_sale + "/invoices/1/lines", {{"kind", "donation"}, {"amount", 5}});
     gateway.done(of_sale + "/invoices/1/payments", {{"amount", 5}, {"method", "cash"}});
     const auto call = [&](const gateway::Route& row) {
-        const std::string path =
-            path_for(std::string(row.pattern), {{"<sale_id>", sale}, {"<auction_id>", lot}});
-        return gateway.ask(row.method, path + "?price=5&sale_id=" + sale,
-                           is_read(row.method) ? "" : R"({"name":"Ann","amount":9})", session);
+        std::string target =
+            path_for(std::string(row.pattern), {{"<sale_id>", sale}, {"<auction_id>", lot}}) + '?';
+        const api::Operation& operation = api::operation_at(row.method, row.pattern);
+        for (const std::string_view name : operation.query) {
+            if (name == "price") target += "price=5&";
+            if (name == "sale_id") target += "sale_id=" + sale + '&';
+        }
+        json body = json::object();
+        for (std::size_t i = 0; operation.body != nullptr && i < operation.body->names.size();
+             ++i) {
+            if (operation.body->names[i] == "name") body["name"] = "Ann";
+            if (operation.body->names[i] == "amount") body["amount"] = 9;
+        }
+        return gateway.ask(row.method, target, is_read(row.method) ? "" : json_text(body), session);
     };
     auto rows = gateway::public_routes();
     std::erase_if(rows,
