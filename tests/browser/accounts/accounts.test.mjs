@@ -648,8 +648,11 @@ scenario('a page learns of fees that rose before the first bid of another', asyn
   await expectText(dashboard.sale, /\$1[5-9]\d(\.\d\d)? with premium/);
 });
 
-scenario('a visitor who signs in as staff gets the unlisted sales', async (dashboard) => {
-  await operator.request('POST', '/api/sales', { name: 'Quiet', currency: 'USD', listed: false });
+scenario('a visitor who signs in gets her unlisted sales', async (dashboard) => {
+  const { sale } = await operator.request('POST', '/api/sales',
+    { name: 'Quiet', currency: 'USD', listed: false });
+  const [{ number, link }] = await operator.makeCards(1, null, 'bidder');
+  await operator.request('PATCH', `/api/sales/${sale.id}/guests`, { guests: [{ account: number }] });
   await dashboard.untilIdle();
   await dashboard.page.reload(); // the browser now remembers that nobody is signed in
   await dashboard.untilIdle();
@@ -659,6 +662,6 @@ scenario('a visitor who signs in as staff gets the unlisted sales', async (dashb
     listed.push(...(await response.json()).sales.map(({ name }) => name));
     await route.fulfill({ response });
   });
-  await joinAs(dashboard, 'auditor', 'Ida');
+  await join(dashboard, link, 'Ida');
   await eventually(() => assert.ok(listed.includes('Quiet')));
 });
