@@ -97,7 +97,10 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await dee.press('€25');
     await dee.press('Give €25');
     await dee.press('Pay');
-    await dee.shows('.items-view', 'You have paid for: A new library', '€25', '1 gift');
+    await dee.shows('.items-view', 'You have paid for: A new library', '1 gift');
+    // The appeal has no goal, so only the staff reads its total.
+    assert.match(await dee.part('.item-cards').innerText(), /A new library\s+1 gift/);
+    assert.equal((await room.api('GET', 'items')).items[0].total, 25);
   });
 
   await t.test('three strangers save a card, return to their lot, and bid', async () => {

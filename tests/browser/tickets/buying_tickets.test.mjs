@@ -208,14 +208,15 @@ test('in a house with card payments', async (t) => {
     await expectCount(tom.page.getByRole('link', { name: 'Buy tickets' }), 0);
   });
 
-  await t.test('a rehearsal asks for no card, and a voided ticket loses its code', async () => {
+  await t.test('a rehearsal offers a test card, and a voided ticket loses its code', async () => {
     const { sale } = await gala.operator.request('POST', '/api/sales',
       { name: 'Trial', currency: 'EUR', rehearsal: true });
     const items = `/api/sales/${sale.id}/items`;
     await gala.operator.request('POST', items,
       { name: 'Dinner', price: 45, admits: true, available_in_preview: true });
     const ann = await gala.visit('Ann', 'bidder', `#/sales/${sale.id}/tickets`, 100);
-    await ann.shows('.order-view', 'A rehearsal never charges a real card');
+    await ann.shows('.order-view', 'you pay €45 by card', 'A rehearsal never charges a real card');
+    await ann.page.getByLabel('Pay now by card').uncheck();
     await ann.press('Buy 1 ticket for €45');
     await ann.shows('.ticket-card', gala.texts.sales.rehearsal({ name: 'Trial' }));
     await gala.operator.request('DELETE', `${items}/1/orders/1`);
