@@ -338,7 +338,7 @@ function allSectionsOf(report) {
   /** @type {Section} */
   const items = {
     heads: [texts.orders.items, texts.invoice.amount],
-    rows: (report.items ?? []).map((item) => [itemWords(item), item.total]),
+    rows: (report.items ?? []).map((item) => [itemWords(item), item.total ?? 0]),
   };
   return [...billsOf(report), items, ...paymentSections(report), ...debtsOf(report)]
     .filter(({ rows }) => rows.length > 0);
