@@ -7,7 +7,7 @@ import runpy
 from datetime import datetime, timezone
 
 from harness.accounts import people
-from harness.gavel_process import OPERATOR, ROOT
+from harness.gavel_process import ROOT
 from harness.invoices import ItemsTest, invoice_path
 from harness.machines import MachinesTest
 from harness.mail_server import text_of
