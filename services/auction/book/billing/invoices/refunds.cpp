@@ -6,6 +6,7 @@
 
 #include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/billing/invoices/lines.h"
+#include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/sums/allocation.h"
 #include "services/auction/book/sums/positions.h"
 
