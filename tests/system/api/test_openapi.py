@@ -541,6 +541,9 @@ class Walk(SystemTest):
             self.walk("PATCH", "/api/accounts/{account}", 200, {"role": "bidder"},
                       account=slip["number"])
         self.walk("GET", "/api/me", 200, headers=sign_in(self.gavel, slip["link"]).headers)
+        self.walk("POST", "/api/auctions", 201, {"name": "Lamp", "starting_bid": 5, "sale_id": sale,
+                                                 "seller": slip["number"]})
+        self.walk("GET", "/api/accounts/{account}/unsettled", 200, account=slip["number"])
 
     def walk_papers(self, sale_id: str, consignor: Person) -> None:
         sale = "/api/sales/{sale_id}"
