@@ -88,8 +88,9 @@ void CoverEntries::append_burst(std::int64_t appended) {
 // Each order of magnitude is about equally likely. The sum of such numbers varies much more than
 // that of uniform ones, so subtracting its mean tells little.
 std::int64_t CoverEntries::random_between(std::int64_t least, std::int64_t most) {
-    const auto doublings = std::bit_width(static_cast<std::uint64_t>((most - 1) / least));
-    const std::int64_t low = least << (host_.random() % static_cast<std::uint64_t>(doublings));
+    const auto doublings =
+        std::max<std::uint64_t>(std::bit_width(static_cast<std::uint64_t>((most - 1) / least)), 1);
+    const std::int64_t low = least << (host_.random() % doublings);
     const auto range = static_cast<std::uint64_t>(std::min(2 * low, most) - low + 1);
     return low + static_cast<std::int64_t>(host_.random() % range);
 }
