@@ -21,13 +21,25 @@ std::string names_and_addresses(const nlohmann::json& person) {
     return text;
 }
 
+// The text with a blank for each sign that separates the parts of a name, so that "marie-luce"
+// finds Marie Luce. The signs of an e-mail address stay.
+std::string with_parts_apart(std::string text) {
+    if (text.find('@') != std::string::npos) return text;
+    for (const std::string_view sign :
+         {",", ";", ".", "/", "_", "(", ")", "-", "‐", "‑", "–", "—"}) {
+        for (auto at = text.find(sign); at != std::string::npos; at = text.find(sign, at)) {
+            text.replace(at, sign.size(), " ");
+        }
+    }
+    return text;
+}
+
 }  // namespace
 
 GuestQuery::GuestQuery(const std::string& typed)
     : account_(account_named(typed)), paddle_(paddle_key(typed)) {
     if (account_ != 0 || typed.find_first_not_of("0123456789") == std::string::npos) return;
-    std::string text = typed;
-    std::ranges::replace(text, ',', ' ');
+    const std::string text = with_parts_apart(typed);
     if (search_index(text).find_first_not_of(' ') != std::string::npos) words_.emplace(text);
 }
 
