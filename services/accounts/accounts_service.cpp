@@ -88,7 +88,8 @@ AccountsService::AccountsService(Host& host, ServiceClient& auctions, Options op
       pushes_({host, directory_, options.secrets.front(), options.push_contact,
                options.allow_private_endpoints}),
       deliveries_({host, directory_, links_, pushes_, mailer_, options.public_url}),
-      alarms_({host, directory_, mailer_, options.public_url}),
+      alarms_copy_(host, options.alarms_path, options.secrets),
+      alarms_({host, directory_, mailer_, alarms_copy_, options.public_url}),
       audit_copier_(options.other_machines
                         ? std::make_unique<AuditCopier>(host.loop(), disk_, options.other_machines)
                         : nullptr) {

@@ -71,6 +71,7 @@ class AccountsService : public JSONRequestHandler {
         std::string push_contact = {};                               // see PushSender
         std::shared_ptr<RefreshToken> mail_refresh_token = nullptr;  // that send_mail uses
         AwaitSettings await_settings = nullptr;  // null: set_mail() is never called
+        std::string alarms_path = {};  // of the operators' addresses; "": they stay in memory
     };
 
     // Opens the file. Throws a StorageError that says what to do when that is impossible.
@@ -129,6 +130,7 @@ class AccountsService : public JSONRequestHandler {
     SignInHandler sign_in_;
     PushHandler pushes_;
     DeliveryHandler deliveries_;
+    SealedFile alarms_copy_;
     AlarmHandler alarms_;
     const std::unique_ptr<AuditCopier> audit_copier_;  // null without other machines
     std::uint64_t audit_rows_ = 0;

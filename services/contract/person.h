@@ -57,7 +57,7 @@ std::map<std::uint64_t, std::string> other_names_of(const nlohmann::json& person
 // False also if a release before 0.6 has stored the address, since those did not record its origin.
 bool is_from_desk(const nlohmann::json& person, std::string_view email);
 
-// The desk may mistype an e-mail address, so whoever signs in with it may be a stranger. Each such
+// If the desk mistypes a guest's e-mail address, another person can sign in with it. Each such
 // address therefore has an *origin*, a number that is not 0. The sessions that follow from the
 // address have its origin, and so has all that they enter: e-mail addresses, passkeys, cards and
 // postal addresses. Such a session reaches only the cards and postal addresses of its own origin.

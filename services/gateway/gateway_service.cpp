@@ -58,7 +58,7 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
               clients.public_url, host}),
       auctions_(loop_, view_, writes_, relay_, activity_),
       stream_(view_, hub_, lookup_, clients.access),
-      house_({loop_, clients.auctions, view_, writes_, lookup_, health_, status_, activity_,
+      house_({loop_, clients.auctions, view_, writes_, health_, status_, activity_,
               [this] { return readiness(); }, clients.public_url}),
       setup_({host, clients_.setup, setup_sessions_, clients.public_url}),
       webhooks_(host, relay_),

@@ -11,6 +11,7 @@
 #include "consensus/raft/driver/raft_handler.h"
 #include "consensus/table_log/driver/table_log_node.h"
 #include "consensus/two_phase_commit/driver/participant_handler.h"
+#include "services/auction/book/action_traits.h"
 #include "services/backup/stored_log.h"
 #include "services/node/leaving_guard.h"
 
@@ -30,6 +31,14 @@ void refuse_shortened_log(const std::string& log_path, const LogNode::Opening& o
                              std::to_string(opening.last_index) + ", but its events reach entry " +
                              std::to_string(events->reached_index) +
                              ": acknowledged entries are missing; restore " + remedy);
+}
+
+std::string name_of_command(std::string_view record) {
+    try {
+        return auction::traits_of(auction::decode(record).action).name;
+    } catch (const MalformedBytes&) {
+        return "";  // of a later release
+    }
 }
 
 // Adds to the status of a node whether it could make card payments as the leader, and whether it
@@ -79,7 +88,7 @@ AuctionNode::AuctionNode(Host& host, const Options& options)
         settings.oldest_version = auction::Command::oldest_rules_in_cluster;
         settings.older_refusal = older_release_refusal;
         auto node = std::make_unique<raft::RaftNode>(host, settings, make_reader);
-        node_handler_ = std::make_unique<raft::RaftHandler>(host.loop(), *node);
+        node_handler_ = std::make_unique<raft::RaftHandler>(host.loop(), *node, name_of_command);
         node_handler_->router().decorate("DELETE", "/raft/members/<id>",
                                          std::bind_front(&AuctionNode::remove_member, this));
         node_ = std::move(node);

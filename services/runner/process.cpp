@@ -335,8 +335,8 @@ void Process::listen(const JSONRequestHandler& handler, std::uint16_t port, Midd
     middlewares_.push_back(std::make_unique<Middleware>(std::move(parts)));
     token_handlers_.push_back(
         std::make_unique<BidderTokenHandler>(handler, !settings_.bidder_token_key.empty()));
-    metrics_handlers_.push_back(
-        std::make_unique<MetricsHandler>(*token_handlers_.back(), auctions_client(), metrics));
+    metrics_handlers_.push_back(std::make_unique<MetricsHandler>(*token_handlers_.back(), loop_,
+                                                                 auctions_client(), metrics));
     const std::size_t max_connections =
         std::max(limits::max_connections,
                  settings_.max_subscribers + limits::connections_beside_subscribers);

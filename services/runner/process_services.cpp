@@ -169,6 +169,7 @@ void Process::make_accounts_service() {
     }
     if (setup_parts_) {
         options.await_settings = [this](const auto& then) { house_settings_->when_known(then); };
+        if (!auctions_in_memory_) options.alarms_path = view_path("alarms.sealed");
     }
     if (auction_node_) options.other_machines = [this] { return auction_node_->other_machines(); };
     const bool is_first_machine =

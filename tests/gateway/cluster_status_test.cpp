@@ -312,13 +312,13 @@ TEST_CASE("strangers get only the state, and their requests within a second caus
     CHECK(c.auctions.calls + c.bidding.calls + c.setup.calls == calls);
 }
 
-TEST_CASE("a credential of the staff that cannot be checked reads problems only in an outage") {
+TEST_CASE("the leader checks who reads problems, else any node, else the last check counts") {
     Cluster c(0);
     const auto reads_problems = [&c](const std::string& token) {
         return c.next_round({{"Authorization", "Bearer " + token}})["health"].contains("problems");
     };
-    const auto check_as = [&c](const char* role) {
-        c.auctions.bodies["/caller"] = json_text(json{
+    const auto check_as = [&c](const char* role, const char* target = "/caller?bids=0") {
+        c.auctions.bodies[target] = json_text(json{
             {"account", 1}, {"role", role}, {"state", "active"}, {"limit", 0}, {"committed", 0}});
     };
     c.lead_alone();
@@ -326,12 +326,15 @@ TEST_CASE("a credential of the staff that cannot be checked reads problems only 
     CHECK_FALSE(reads_problems("gavel_bidder"));
     check_as("auditor");
     CHECK(reads_problems("gavel_auditor"));
-    c.auctions.bodies.erase("/caller");
+    c.auctions.bodies.erase("/caller?bids=0");
+    check_as("bidder", "/caller/last_known");
     CHECK_FALSE(reads_problems("gavel_auditor"));
+    check_as("auditor", "/caller/last_known");
+    CHECK(reads_problems("gavel_auditor"));
     c.auctions.bodies.clear();
     CHECK(reads_problems("gavel_auditor"));
     CHECK_FALSE(reads_problems("gavel_bidder"));
-    c.scheduler.advance_ms(limits::health_reader_ms);
+    c.scheduler.advance_ms(limits::observer_ms);
     CHECK_FALSE(reads_problems("gavel_auditor"));
 }
 

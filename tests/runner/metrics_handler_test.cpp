@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "tests/support/fake_service_client.h"
+#include "tests/support/manual_scheduler.h"
 #include "tests/support/recorded_answer.h"
 
 namespace gavel {
@@ -16,7 +17,8 @@ class Port : public JSONRequestHandler {
 struct Metrics {
     Port port;
     testing::FakeServiceClient auctions;
-    MetricsHandler handler{port, auctions, [] { return std::string("gavel_info 1\n"); }};
+    testing::ManualScheduler loop;
+    MetricsHandler handler{port, loop, auctions, [] { return std::string("gavel_info 1\n"); }};
 
     auto ask(Headers headers = {}) {
         return testing::ask(handler, "GET", "/metrics", "", std::move(headers));
@@ -49,16 +51,26 @@ TEST_CASE("the auction service decides about a credential") {
         {R"({"account":null,"role":null})", 200, 403},
         {"no JSON", 200, 403},
         {R"({"error":"unknown"})", 401, 401},
-        {"{}", 503, 503},
     };
     for (const auto& row : rows) {
         CAPTURE(row.caller);
         Metrics m;
         const auto answer = m.ask({{"Authorization", "Bearer gavel_1"}});
-        CHECK(m.auctions.last().target == "/caller");
+        CHECK(m.auctions.last().target == "/caller?bids=0");
         CHECK(m.auctions.last().caller.has_credential());
         m.auctions.answer(row.status, row.caller);
         CHECK(answer->status() == row.expected);
+    }
+}
+
+TEST_CASE("without a leader, any node decides about a credential") {
+    for (const int status : {200, 401, 503}) {
+        Metrics m;
+        const auto answer = m.ask({{"Authorization", "Bearer gavel_1"}});
+        m.auctions.answer(503, "{}");
+        CHECK(m.auctions.last().target == "/caller/last_known");
+        m.auctions.answer(status, auditor);
+        CHECK(answer->status() == status);
     }
 }
 
@@ -70,7 +82,10 @@ TEST_CASE("while the auction service cannot be reached, its last answer is valid
         answer_question();
         return answer->status();
     };
-    const auto unreachable = [&] { m.auctions.fail(ServiceFailure::unreachable); };
+    const auto unreachable = [&] {
+        m.auctions.fail(ServiceFailure::unreachable);
+        m.auctions.fail(ServiceFailure::unreachable);
+    };
     CHECK(status(unreachable) == 503);
     CHECK(status([&] { m.auctions.answer(200, auditor); }) == 200);
     CHECK(status(unreachable) == 200);

@@ -6,6 +6,7 @@
 
 #include "common/limits.h"
 #include "common/logging/logging.h"
+#include "consensus/raft/driver/node_status.h"
 
 namespace gavel::raft {
 namespace {
@@ -716,6 +717,7 @@ void RaftDriver::report_change() {
     const Leadership now{core_.role(), core_.term(), core_.leader()};
     if (now == reported_) return;
     reported_ = now;
+    if (now.leader != no_node && std::exchange(last_elected_, now.term) != now.term) ++elections_;
     if (now.leader != no_node) repeat_reads();
     reader_.owner_changed();
     const auto leader = now.leader == no_node ? "no leader is known"
@@ -742,15 +744,18 @@ void RaftDriver::append_to(MetricsPage& page) const {
     gauge("gavel_raft_commit_index", "The last entry that a majority has.", core_.commit_index());
     gauge("gavel_raft_applied_index", "The last entry that this node has applied.",
           core_.applied_index());
+    page.counter("gavel_raft_elections_total",
+                 "Elections whose winner this node has seen since its start.", {}, elections_);
     for (const auto& follower : core_.peers()) {
         const MetricsPage::Labels labels{{"node", std::to_string(follower.id)}};
-        const Index last = core_.log().last_index();
         page.gauge("gavel_raft_follower_connected",
                    "Reported by the leader: 1 if the node answers.", labels,
                    follower.recently_heard ? 1 : 0);
+        const auto lag = lag_of(follower, core_.log());
+        if (!lag) continue;
         page.gauge("gavel_raft_follower_lag_entries",
                    "Reported by the leader: entries that the node does not have yet.", labels,
-                   static_cast<double>(last - std::min(follower.match, last)));
+                   static_cast<double>(*lag));
     }
     page.histogram("gavel_log_batch_entries", "Entries that were appended to the log together.", {},
                    batches_);

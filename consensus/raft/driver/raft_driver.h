@@ -175,6 +175,8 @@ class RaftDriver : public CommandLog {
     std::function<void(const std::string&)> on_fatal_;
     std::function<void()> on_change_;
     Leadership reported_;
+    Term last_elected_ = 0;  // the last term whose leader this node has known
+    std::uint64_t elections_ = 0;
     LogPosition replayed_;  // the last entry that was passed from the disk to the reader
     Index passed_ = 0;      // the last entry that the reader has, once the driver has started
     bool started_ = false;

@@ -37,8 +37,11 @@ bool is_temporary(ProposeError refusal) {
 
 }  // namespace
 
-RaftHandler::RaftHandler(Scheduler& scheduler, RaftNode& node)
-    : JSONRequestHandler("raft"), scheduler_(scheduler), node_(node) {
+RaftHandler::RaftHandler(Scheduler& scheduler, RaftNode& node, CommandName name_of_command)
+    : JSONRequestHandler("raft"),
+      scheduler_(scheduler),
+      node_(node),
+      name_of_command_(std::move(name_of_command)) {
     route("POST", "/raft/request_vote", internal(AnsweredBy::receiver),
           &RaftHandler::take_messages);
     route("POST", "/raft/append_entries", internal(AnsweredBy::receiver),
@@ -122,39 +125,10 @@ std::string RaftHandler::refusal_of_version(const ServiceResult& greeted,
 
 // ---- for operators -----------------------------------------------------------------------------
 
-Response RaftHandler::status(const JSONRequest&) {
-    auto* const driver = node_.driver();
-    nlohmann::json body = {{"node_id", node_.id()}, {"cluster_id", node_.identity().cluster_id}};
-    if (driver == nullptr) {
-        body["role"] = "starting";
-        body["waits_for"] = node_.waits_for();
-        return JSONResponse(200, body);
-    }
-    const auto id_or_null = [](NodeId id) {
-        return id == no_node ? nlohmann::json() : nlohmann::json(id);
-    };
-    const auto& core = driver->core();
-    const auto last_index = core.log().last_index();
-    body["role"] = raft::name_of(core.role());
-    body["term"] = core.term();
-    body["voted_for"] = id_or_null(core.vote());
-    body["leader_id"] = id_or_null(core.leader());
-    body["commit_index"] = core.commit_index();
-    body["applied_index"] = core.applied_index();
-    body["last_index"] = last_index;
-    body["stable_index"] = core.log().durable_index();
-    body["snapshot_index"] = core.snapshot().last.index;
-    body["last_election_ms"] = node_.last_election_ms();
-    body["disk_full"] = driver->append_error() == AppendError::full;
-    body["disk_hangs"] = driver->disk_hangs();
-    body["peers"] = nlohmann::json::array();
-    for (const auto& peer : core.peers()) {
-        body["peers"].push_back({{"id", peer.id},
-                                 {"state", raft::name_of(peer.state)},
-                                 {"match_index", peer.match},
-                                 {"next_index", peer.next},
-                                 {"lag", last_index - std::min(peer.match, last_index)},
-                                 {"recently_heard", peer.recently_heard}});
+Response RaftHandler::status(const JSONRequest& request) {
+    nlohmann::json body = status_of(node_);
+    if (request.is_from_service() && node_.driver() != nullptr) {
+        body["entries"] = last_entries_of(node_.driver()->core().log(), name_of_command_);
     }
     return JSONResponse(200, body);
 }

@@ -7,6 +7,7 @@
 #include "common/http/json_request_handler.h"
 #include "common/runtime/lifetime.h"
 #include "consensus/raft/driver/bootstrap.h"
+#include "consensus/raft/driver/node_status.h"
 #include "consensus/raft/driver/raft_node.h"
 
 namespace gavel::raft {
@@ -18,17 +19,16 @@ namespace gavel::raft {
 //     POST   /raft/hello                 two nodes exchange their identities
 //     POST   /raft/removed               notifies a node that it was removed
 //     GET    /raft/watch                 waits at the leader (LeaderWatch)
-//     GET    /raft/status                role, term, indexes, the progress of each peer
-//     GET    /raft/members
-//     POST   /raft/members               a node asks to join (JoinRequest)
-//     DELETE /raft/members/<id>
-//     POST   /raft/transfer_leadership   {"target": 3}; {}: the follower with the most entries
+//     GET    /raft/status                role, term, indexes, peers; with the secret, the last
+//     entries GET    /raft/members POST   /raft/members               a node asks to join
+//     (JoinRequest) DELETE /raft/members/<id> POST   /raft/transfer_leadership   {"target": 3}; {}:
+//     the follower with the most entries
 //
 // All but the status need the cluster's secret. The leader makes all changes; other nodes forward
 // the request to it. Loop thread only. Borrows the node.
 class RaftHandler : public JSONRequestHandler {
   public:
-    RaftHandler(Scheduler& scheduler, RaftNode& node);
+    RaftHandler(Scheduler& scheduler, RaftNode& node, CommandName name_of_command = {});
 
   private:
     void take_messages(const JSONRequest& request, const Responder& respond);
@@ -75,6 +75,7 @@ class RaftHandler : public JSONRequestHandler {
 
     Scheduler& scheduler_;
     RaftNode& node_;
+    const CommandName name_of_command_;
     Lifetime lifetime_;
 };
 

@@ -45,6 +45,7 @@ Mail alarm_mail(const Letterhead& head, const Alarms::Message& message) {
 AlarmHandler::AlarmHandler(Parts parts)
     : JSONRequestHandler("accounts_service"), parts_(std::move(parts)) {
     route("POST", "/alarms", internal(AnsweredBy::receiver), &AlarmHandler::take_verdict);
+    read_copy();
 }
 
 Alarms::Now AlarmHandler::now() const {
@@ -62,8 +63,10 @@ Response AlarmHandler::take_verdict(const JSONRequest& request) {
                             text_member(one, "subject").substr(0, max_alarm_text_bytes)});
     }
     alarms_.observe(problems, now());
-    if (!is_working_ && parts_.mailer.has_server()) {
-        tasks_.add(work(verdict.contains("sends") && verdict["sends"] == true));
+    const bool sends = verdict.contains("sends") && verdict["sends"] == true;
+    // The copy follows the log also after the mail server was removed, since it has addresses.
+    if (!is_working_ && (parts_.mailer.has_server() || !parts_.copy.value().is_null())) {
+        tasks_.add(work(sends && parts_.mailer.has_server()));
     }
     return no_content();
 }
@@ -80,6 +83,7 @@ Task<> AlarmHandler::work(bool sends) {
         is_recorded_ = is_recorded_ && !is_sent;
         next_mail_s_ = is_sent ? 0 : now().steady_s + alarm_mail_again_s;
     }
+    store_copy();
     if (!is_recorded_) co_await record_in_log();
     is_working_ = false;
 }
@@ -99,6 +103,23 @@ Task<> AlarmHandler::read_log() {
         service_logger("accounts_service")
             ->log(LogLevel::debug, "cannot read the operators: {}", error.what());
     }
+}
+
+void AlarmHandler::read_copy() {
+    nlohmann::json copy = parts_.copy.value();
+    if (!copy.is_object() || !copy["operators"].is_array() || !copy["house"].is_object()) return;
+    operators_ = copy["operators"];
+    house_.profile = copy["house"];
+    is_trial_ = copy["is_trial"] == true;
+    alarms_.adopt(text_member(copy, "sent"), now());
+}
+
+void AlarmHandler::store_copy() {
+    if (operators_.empty()) return parts_.copy.store(nullptr);
+    parts_.copy.store({{"operators", operators_},
+                       {"house", house_.profile},
+                       {"is_trial", is_trial_},
+                       {"sent", alarms_.sent_text()}});
 }
 
 // Operators get these mails even if they have turned off the mails about lots.

@@ -10,6 +10,7 @@
 #include "common/runtime/task.h"
 #include "services/accounts/alarms/alarms.h"
 #include "services/accounts/records/directory.h"
+#include "services/accounts/records/sealed_file.h"
 
 namespace gavel::accounts {
 
@@ -19,8 +20,8 @@ namespace gavel::accounts {
 //
 // Each machine of a cluster follows the problems, but only the one with `sends` mails them. The log
 // records what was mailed, so that its successor repeats nothing. The problem may be that the log
-// is out of reach, so a mail needs neither a read nor a write of it: the addresses are kept from
-// earlier reads.
+// is out of reach, so a mail needs neither a read nor a write of it: a file keeps the addresses
+// from earlier reads, also across a restart.
 //
 // Loop thread only; borrows all parts.
 class AlarmHandler : public JSONRequestHandler {
@@ -29,6 +30,7 @@ class AlarmHandler : public JSONRequestHandler {
         Host& host;
         Directory& directory;
         Mailer& mailer;
+        SealedFile& copy;
         std::string public_url = {};
     };
     explicit AlarmHandler(Parts parts);
@@ -38,6 +40,8 @@ class AlarmHandler : public JSONRequestHandler {
     Task<> work(bool sends);
     // Keeps what it has for each read that fails.
     Task<> read_log();
+    void read_copy();
+    void store_copy();
     // True unless the mail server has taken none of the mails.
     Task<bool> send(Alarms::Message message);
     Task<> record_in_log();

@@ -38,14 +38,16 @@ enum class NeededLedger : std::uint8_t {
 
 class ActionTraits {
   public:
-    constexpr ActionTraits(Admission of_admission, const char* of_key_path, KeyOwner of_key_owner,
-                           Line of_line, NeededLedger of_ledger)
-        : admission(of_admission),
+    constexpr ActionTraits(const char* of_name, Admission of_admission, const char* of_key_path,
+                           KeyOwner of_key_owner, Line of_line, NeededLedger of_ledger)
+        : name(of_name),
+          admission(of_admission),
           key_path(of_key_path),
           key_owner(of_key_owner),
           line(of_line),
           ledger(of_ledger) {}
 
+    const char* name;  // of the type, for the page Status
     Admission admission;
     // The path in the scope of an idempotency key. Scopes are stored, so these paths must never
     // change. "" means /auctions, any other text is appended to /auctions/ID, and null means the
@@ -62,10 +64,10 @@ template <class T>
 constexpr ActionTraits traits_row(const T*) = delete;
 
 // clang-format off
-#define GAVEL_ACTION(Type, admission, key_path, key_owner, line, ledger)         \
-    constexpr ActionTraits traits_row(const Type*) {                             \
-        return {Admission::admission, key_path, KeyOwner::key_owner, Line::line, \
-                NeededLedger::ledger};                                           \
+#define GAVEL_ACTION(Type, admission, key_path, key_owner, line, ledger)                \
+    constexpr ActionTraits traits_row(const Type*) {                                    \
+        return {#Type, Admission::admission, key_path, KeyOwner::key_owner, Line::line, \
+                NeededLedger::ledger};                                                  \
     }
 
 //           action              admission           key's path    key's owner  line       ledger

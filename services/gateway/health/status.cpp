@@ -287,6 +287,9 @@ json ClusterStatus::render(const std::vector<SharedProbe::Answer>& answers,
         if (for_operator && text_member(statuses[i], "cards") == "off") {
             without_cards.push_back(nodes_[i].address);
         }
+        if (for_operator && statuses[i].contains("entries")) {
+            nodes.back()["entries"] = list_in(statuses[i], "entries");
+        }
         if (for_operator) continue;
         nodes.back()["url"] = "";
         for (const auto* name : log_positions) nodes.back()[name] = nullptr;

@@ -109,10 +109,11 @@ class ClusterStatus {
     // - "term" is the highest term that a node reports; "leader_id" is the leader of that term, or
     //   null during an election.
     // - "lag" is the number of entries of the leader's log that a node has not confirmed. The
-    //   leader reports it, for unreachable nodes, too. It is null while there is no leader.
+    //   leader reports it, for unreachable nodes, too. It is null while there is no leader, and
+    //   for a node that this leader has never reached.
     //
-    // Only operators see positions in the log: these count every command, so they would reveal
-    // hidden bids. For others "url" is "". Operators also get "public_peers" if there are any: the
+    // Only operators see "entries" and positions in the log, which would reveal hidden
+    // bids. For others "url" is "". Operators also get "public_peers" if there are any: the
     // hosts of nodes and services that may be on the Internet, and may be called without TLS.
     // "plain_peers" are those that are called without TLS now. If only some nodes have the key for
     // card payments, operators get the others as "without_stripe_key".

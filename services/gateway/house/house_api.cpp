@@ -13,7 +13,6 @@
 #include "common/http/static_files.h"
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/credentials.h"
-#include "services/gateway/health/limits.h"
 #include "services/gateway/requests/request_parts.h"
 
 namespace gavel::api {
@@ -82,9 +81,11 @@ Response HouseAPI::read_codes(const JSONRequest& request) {
 }
 
 Task<Response> HouseAPI::read_cluster(JSONRequest request) {
-    const auto caller = co_await parts_.lookup.guess(request);
-    const Verdict verdict = co_await parts_.health.read();
-    const auto reader = reader_of_health(request.caller().credential, caller, verdict);
+    using Reader = HealthWatch::Reader;
+    const ObserverLookup::Result caller = co_await observers_.find(request);
+    Reader reader = caller.role ? Reader::staff : Reader::anybody;
+    if (caller.role == Role::manager) reader = Reader::manager;
+    co_await parts_.health.read();
     co_return JSONResponse(200, parts_.health.describe(reader));
 }
 
@@ -93,28 +94,6 @@ Task<Response> HouseAPI::read_health(JSONRequest) {
     const nlohmann::json body{
         {"state", health_state_names.at(static_cast<std::size_t>(verdict.state))}};
     co_return JSONResponse(verdict.state == HealthState::ok ? 200 : 503, body);
-}
-
-// Only a leader can check a credential, but the staff need the problems most when there is none. So
-// during such an outage, a recent result for the credential counts.
-HealthWatch::Reader HouseAPI::reader_of_health(const std::optional<Digest>& credential,
-                                               const std::optional<CallerAccount>& caller,
-                                               const Verdict& verdict) {
-    using Reader = HealthWatch::Reader;
-    if (!caller) {
-        const auto known = credential ? staff_.find(*credential) : staff_.end();
-        const bool was_staff =
-            known != staff_.end() &&
-            parts_.loop.now_us() < known->second + limits::health_reader_ms * 1000;
-        return was_staff && !verdict.is_log_writable ? Reader::staff : Reader::anybody;
-    }
-    if (!is_staff(caller->role) || caller->state != AccountState::active) {
-        if (credential) staff_.erase(*credential);
-        return Reader::anybody;
-    }
-    if (staff_.size() >= limits::max_health_readers) staff_.clear();
-    if (credential) staff_[*credential] = parts_.loop.now_us();
-    return caller->is_operator() ? Reader::manager : Reader::staff;
 }
 
 void HouseAPI::read_status(const JSONRequest&, const Responder& respond) {

@@ -2,12 +2,9 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
-#include <optional>
 #include <string>
 #include <utility>
 
-#include "common/base/crypto.h"
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
 #include "common/runtime/scheduler.h"
@@ -16,8 +13,8 @@
 #include "services/gateway/backend/write_path.h"
 #include "services/gateway/health/activity.h"
 #include "services/gateway/health/health_watch.h"
+#include "services/gateway/health/observer_lookup.h"
 #include "services/gateway/health/status.h"
-#include "services/gateway/requests/account_lookup.h"
 
 namespace gavel::gateway {
 
@@ -30,7 +27,6 @@ class HouseAPI {
         ServiceClient& auctions;
         AuctionsView& view;
         const WritePath& writes;
-        const AccountLookup& lookup;
         HealthWatch& health;
         GatewayStatus& status;
         const Activity& activity;
@@ -61,13 +57,8 @@ class HouseAPI {
         std::string json;
     };
 
-    HealthWatch::Reader reader_of_health(const std::optional<Digest>& credential,
-                                         const std::optional<CallerAccount>& caller,
-                                         const Verdict& verdict);
-
     const Parts parts_;
-    // The time at which each credential of the staff was last checked for a read of the verdict.
-    std::map<Digest, std::int64_t> staff_;
+    ObserverLookup observers_{parts_.loop, parts_.auctions};
     House house_;
 };
 

@@ -13,7 +13,6 @@ namespace {
 
 constexpr std::chrono::milliseconds pause_between_attempts(200);
 constexpr int call_attempts = 25;
-constexpr std::int64_t attempt_timeout_ms = 10'000;
 
 const char* text_of_failure(ServiceFailure failure) {
     switch (failure) {
@@ -29,9 +28,11 @@ const char* text_of_failure(ServiceFailure failure) {
 
 }  // namespace
 
-CommandClient::CommandClient(const Settings& settings, std::string name, ServiceURL url)
+CommandClient::CommandClient(const Settings& settings, std::string name, ServiceURL url,
+                             std::int64_t attempt_timeout_ms)
     : name_(std::move(name)),
       url_(std::move(url)),
+      attempt_timeout_ms_(attempt_timeout_ms),
       secret_(settings.secrets.cluster),
       tls_(std::make_unique<ClusterTLS>(ClusterTLS::Options{settings.tls_mode, secret_})) {}
 
@@ -49,7 +50,7 @@ ServiceResult CommandClient::send_once(const ServiceRequest& request) const {
 }
 
 ServiceResult CommandClient::send(ServiceRequest request, int attempts) const {
-    request.timeout_ms = attempt_timeout_ms;
+    request.timeout_ms = attempt_timeout_ms_;
     for (;;) {
         ServiceResult result = send_once(request);
         const int status = result.ok() ? result.response.status : 0;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
@@ -16,7 +17,8 @@ namespace gavel {
 class CommandClient {
   public:
     // `name` is the called process in messages: "gateway".
-    CommandClient(const Settings& settings, std::string name, ServiceURL url);
+    CommandClient(const Settings& settings, std::string name, ServiceURL url,
+                  std::int64_t attempt_timeout_ms = 10'000);
 
     // Sends the request without the secret, up to `attempts` times while it has no effect (429,
     // 503).
@@ -30,6 +32,7 @@ class CommandClient {
 
     std::string name_;
     ServiceURL url_;
+    std::int64_t attempt_timeout_ms_;
     std::string secret_;
     std::unique_ptr<ClusterTLS> tls_;
 };

@@ -1,8 +1,11 @@
 #include "services/runner/commands/members_command.h"
 
 #include <cstdint>
+#include <functional>
+#include <future>
 #include <stdexcept>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "common/base/json.h"
@@ -14,6 +17,8 @@ namespace gavel {
 namespace {
 
 constexpr const char* members_route = "/raft/members";
+constexpr const char* status_route = "/raft/status";
+constexpr std::int64_t member_timeout_ms = 2'000;
 
 std::uint64_t parse_member_id(std::string_view text) {
     const auto id = parse_number<std::uint64_t>(text).value_or(0);
@@ -45,12 +50,45 @@ CommandClient first_running_node(const Settings& settings, const std::vector<Ser
     return {settings, "node", urls.back()};
 }
 
-std::string member_lines(const nlohmann::json& members, const nlohmann::json& leader_id) {
-    std::string lines;
+// Null if the member does not answer.
+nlohmann::json status_at(const Settings& settings, const std::string& url) {
+    try {
+        return CommandClient(settings, "node", ServiceURL::parse(url), member_timeout_ms)
+            .call({"GET", status_route});
+    } catch (const std::runtime_error&) {
+        return nullptr;
+    }
+}
+
+// Another node may answer at a member's address, as after the loss of a disk.
+std::string state_of(const nlohmann::json& member, const nlohmann::json& cluster_id,
+                     nlohmann::json status) {
+    if (status["node_id"] != member.at("id") || status["cluster_id"] != cluster_id) {
+        return "unreachable";
+    }
+    if (!status.contains("term")) return "starting";
+    return "reachable term=" + json_text(status["term"]) +
+           " commit=" + json_text(status["commit_index"]) +
+           " last=" + json_text(status["last_index"]);
+}
+
+// `asked` is the status of the node that has listed the members.
+std::string member_lines(const Settings& settings, const nlohmann::json& members,
+                         nlohmann::json asked) {
+    std::vector<std::future<nlohmann::json>> statuses;
     for (const auto& member : members) {
-        const std::string role = member.at("id") == leader_id ? "leader" : member.value("role", "");
+        statuses.push_back(std::async(std::launch::async, status_at, std::cref(settings),
+                                      member.value("url", "")));
+    }
+    std::string lines;
+    for (std::size_t i = 0; i < members.size(); ++i) {
+        const nlohmann::json& member = members[i];
+        const bool leads = member.at("id") == asked["leader_id"];
         const std::string url = member.value("url", "");  // empty for a single machine
-        lines += json_text(member.at("id")) + " " + role + (url.empty() ? "" : " " + url) + "\n";
+        lines += json_text(member.at("id")) + " " + (leads ? "leader" : member.value("role", "")) +
+                 " " + (url.empty() ? "-" : url) + " " +
+                 state_of(member, asked["cluster_id"], url.empty() ? asked : statuses[i].get()) +
+                 "\n";
     }
     return lines;
 }
@@ -66,11 +104,11 @@ std::string run_members_command(const MembersOptions& options) {
                                       : std::vector{ServiceURL::parse(options.url)});
     // The status is read before the change, because the node may be the one that is removed, which
     // then exits.
-    nlohmann::json status = node.call({"GET", "/raft/status"});
+    nlohmann::json status = node.call({"GET", status_route});
     const nlohmann::json changed = change ? node.call(*change) : nlohmann::json::object();
-    if (options.lead) status = changed;
+    if (options.lead) status.update(changed);
     const nlohmann::json listed = options.remove ? changed : node.call({"GET", members_route});
-    return member_lines(listed.at("members"), status.value("leader_id", nlohmann::json()));
+    return member_lines(settings, listed.at("members"), std::move(status));
 }
 
 }  // namespace gavel

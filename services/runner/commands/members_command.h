@@ -12,8 +12,8 @@ struct MembersOptions {
     std::optional<std::string> lead;    // the id of the next leader
 };
 
-// Makes the change, if there is one, and returns the text to print: the members, one in a line.
-// Throws std::runtime_error with a message for the user.
+// Makes the change, if there is one, and returns the text to print: a line for each member, with
+// the state that it reports. Throws std::runtime_error with a message for the user.
 std::string run_members_command(const MembersOptions& options);
 
 }  // namespace gavel

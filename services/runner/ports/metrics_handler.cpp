@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "common/base/json.h"
-#include "common/http/client/forwarding.h"
 #include "common/metrics/metrics_page.h"
 #include "services/contract/account.h"
 #include "services/contract/input.h"
@@ -12,15 +10,6 @@ namespace gavel {
 namespace {
 
 constexpr const char* metrics_path = "/metrics";
-constexpr std::int64_t question_timeout_ms = 2'000;
-// Above this number all are forgotten, and the auction service is asked again.
-constexpr std::size_t max_readers = 1'000;
-
-bool may_read(const nlohmann::json& caller) {
-    const auto role = parse_role(text_member(caller, "role"));
-    return (role == Role::manager || role == Role::auditor) &&
-           parse_account_state(text_member(caller, "state")) == AccountState::active;
-}
 
 Response metrics_response(std::string text) {
     Response response;
@@ -31,11 +20,11 @@ Response metrics_response(std::string text) {
 
 }  // namespace
 
-MetricsHandler::MetricsHandler(const JSONRequestHandler& inner, ServiceClient& auctions,
-                               std::function<std::string()> text)
+MetricsHandler::MetricsHandler(const JSONRequestHandler& inner, Scheduler& loop,
+                               ServiceClient& auctions, std::function<std::string()> text)
     : JSONRequestHandler(inner.service()),
       inner_(inner),
-      auctions_(auctions),
+      observers_(loop, auctions),
       text_(std::move(text)) {
     route("GET", metrics_path, internal(AnsweredBy::receiver), &MetricsHandler::read);
 }
@@ -54,30 +43,20 @@ Task<Response> MetricsHandler::read(JSONRequest request) {
     if (!caller.credential) {
         throw unauthorized("metrics need an operator's or auditor's token");
     }
-    ServiceRequest question = following(request, "GET", "/caller");
-    question.timeout_ms = question_timeout_ms;
-    const ServiceResult answer = co_await auctions_.call(std::move(question));
-    check_caller(*caller.credential, answer);
-    co_return metrics_response(text_());
-}
-
-void MetricsHandler::check_caller(const Digest& credential, const ServiceResult& answer) {
-    const int status = answer.ok() ? answer.response.status : 503;
-    if (status >= 500) {
-        if (readers_.count(credential) > 0) return;
-        throw HTTPError(503, "the auction service is needed to check the token, try again",
+    using Credential = gateway::ObserverLookup::Result::Credential;
+    const gateway::ObserverLookup::Result found = co_await observers_.find(request);
+    if (found.credential == Credential::unchecked) {
+        throw HTTPError(503,
+                        "a node of the auction service is needed to check the token, try again",
                         {{"Retry-After", "1"}});
     }
-    readers_.erase(credential);
-    if (status != 200) {
+    if (found.credential == Credential::invalid) {
         throw HTTPError({401, "unknown_credential"}, "the token is not valid, or not any more");
     }
-    const auto caller = try_parse_json(answer.response.body);
-    if (!caller.is_object() || !may_read(caller)) {
+    if (found.role != Role::manager && found.role != Role::auditor) {
         throw HTTPError(403, "metrics are for operators and auditors only");
     }
-    if (readers_.size() >= max_readers) readers_.clear();
-    readers_.insert(credential);
+    co_return metrics_response(text_());
 }
 
 }  // namespace gavel

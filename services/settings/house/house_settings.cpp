@@ -21,6 +21,11 @@ std::vector<std::string> cluster_secrets_of(const Settings& settings) {
     return all;
 }
 
+std::string mail_copy_path(const Settings& settings) {
+    const bool is_needed = settings.runs(Service::accounts) && !settings.secrets.cluster.empty();
+    return is_needed ? settings.data_dir + "/mail.sealed" : "";
+}
+
 std::optional<SetupState> setup_state_in(const ServiceResult& result) {
     if (!result.ok() || result.response.status != 200) return std::nullopt;
     try {
@@ -38,6 +43,7 @@ HouseSettings::HouseSettings(Parts parts)
       house_(parts_.environment.house_values()),
       own_(parts_.environment.own_values()),
       start_copy_(house_),
+      mail_copy_(parts_.host, mail_copy_path(parts_.settings), cluster_secrets_),
       environment_(parts_.environment),
       settings_(parts_.settings) {
     tasks_.add(watch());
@@ -69,7 +75,8 @@ void HouseSettings::warn_once(const std::string& text) {
 
 Task<> HouseSettings::watch() {
     co_await next_turn(parts_.host.loop());
-    for (;;) {
+    for (std::int64_t polls = 0;; ++polls) {
+        if (polls == limits::polls_before_mail_copy && !is_known()) use_mail_copy();
         if (parts_.node != nullptr) {
             read_node();
         } else if (!is_polling_) {
@@ -141,7 +148,16 @@ void HouseSettings::take(SetupState state) {
                                   : opened_.values();
     // Accounts stay on even if the log was restored from a time without them.
     house_.merge(only_part(before, setup_part::access));
-    if (!state_.awaits_sealed) revision_ = state_.setup.revision;
+    if (!state_.awaits_sealed) {
+        revision_ = state_.setup.revision;
+        mail_copy_.store(only_part(house_, setup_part::mail));
+    }
+    put_in_force();
+}
+
+void HouseSettings::use_mail_copy() {
+    if (!mail_copy_.value().is_object()) return;
+    house_.merge(mail_copy_.value().get<SettingValues>());
     put_in_force();
 }
 

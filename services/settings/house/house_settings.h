@@ -8,6 +8,7 @@
 
 #include "common/host/host.h"
 #include "common/runtime/task.h"
+#include "services/accounts/records/sealed_file.h"
 #include "services/settings/house/opened_setup.h"
 #include "services/settings/settings.h"
 
@@ -72,6 +73,7 @@ class HouseSettings {
     void take(SetupState state);
     void put_in_force();
     void keep_start_copy();
+    void use_mail_copy();
     void move_own_values();
     Task<> move_in_next_turn();
     Task<> store_move(Edit move);
@@ -90,6 +92,9 @@ class HouseSettings {
     SettingValues house_;       // the values of opened_, once its secrets have arrived
     SettingValues own_;         // of setup.json
     SettingValues start_copy_;  // see start_copy.h
+    // The house's mail settings, in a process that sends mails. With them it can report that the
+    // log has been out of reach since its start.
+    accounts::SealedFile mail_copy_;
     Environment environment_;
     Settings settings_;
     std::uint64_t revision_ = 0;

@@ -126,7 +126,7 @@ scenario('without a majority the page says that bidding is paused, and later acc
   });
 
 const adminToken = 'the-operator-of-this-cluster';
-scenario('without a majority Setup and Status tell an operator why they show less',
+scenario('without a majority Setup says why it shows less, and Status shows the node that answers',
   async (dashboard, gavel) => {
     const { page } = dashboard;
     const made = await send('POST', `${gavel.gatewayUrl}/api/links`, { role: 'operator', uses: 1 },
@@ -143,8 +143,8 @@ scenario('without a majority Setup and Status tell an operator why they show les
     await expectText(notice, /keeps trying/, 20_000 * SLOWNESS);
     await notice.getByRole('link').click();
     await expectText(page.locator('.health-verdict'),
-      /^Bidding has stopped.+needs 2 of the 3 nodes.+cannot check who is signed in/s,
-      20_000 * SLOWNESS);
+      /^Bidding has stopped.+needs 2 of the 3 nodes/s, 20_000 * SLOWNESS);
+    await expectText(page.locator('.node-log', { hasText: 'Node 3' }), /Term \d+\s+\w+\s+committed/);
     await dashboard.go('#/operators/setup');
     gavel.start(1);
     await expectText(page.locator('.setup-part:visible'), /Address/, 20_000 * SLOWNESS);
@@ -202,6 +202,21 @@ scenario('a joining node is shown as such until it can vote', async (dashboard) 
     node(3, { voter: true })];
   await expectText(dashboard.nodeRow('Node 2'), /Follower/);
 }, answered(growth));
+
+const entry = (index, term, command) => ({ index, term, kind: command ? 'command' : 'no_op', command });
+const parted = { body: { leader_id: 2, term: 8, nodes: [
+  node(1, { commit_index: 4, entries: [entry(4, 7, 'PlaceBid'), entry(5, 7, 'PlaceBid')] }),
+  node(2, { role: 'leader', commit_index: 5, entries: [entry(5, 8), entry(6, 8, 'BuyNow')] }),
+  unreachable(3),
+] } };
+scenario('each node shows its last entries, and how a stale one is replaced', async ({ page }) => {
+  const logs = page.locator('.node-log');
+  await expectText(logs.nth(0), /4\s+Term 7\s+PlaceBid\s+committed\s+5\s+Term 7\s+PlaceBid\s+stale$/);
+  await expectText(logs.nth(1), /5\s+Term 8\s+new leader\s+committed\s+6\s+Term 8\s+BuyNow\s+not committed$/);
+  await expectCount(logs.nth(2).locator('li'), 0);
+  parted.body.nodes[0] = node(1, { commit_index: 5, entries: [entry(5, 8)] });
+  await expectText(logs.nth(0), /^Node 1\s+5\s+Term 8\s+new leader\s+committed$/);
+}, answered(parted));
 
 const quiet = { body: { leader_id: 1, term: 7, nodes: [node(1, { role: 'leader' }), node(2)] } };
 scenario('screen readers do not hear an unchanged leader again', async (dashboard) => {

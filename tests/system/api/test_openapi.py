@@ -41,7 +41,7 @@ UNANSWERED = {"Webhook.reason", "Snapshot.truncated", "DailyHead", "RefusedBid.c
 UNANSWERED |= {"Account.from_code"}
 # One process has none of these parts, and no failures.
 UNANSWERED |= {"Cluster.coordinators", "Cluster.coordinators.url", "Cluster.coordinators.reachable",
-               "Cluster.backup_service", "Cluster.log", "HealthEvent", "HealthProblem"}
+               "Cluster.backup_service", "Cluster.log", "HealthEvent", "HealthProblem", "LogEntry"}
 # Stripe always answers in time here; paying.test.mjs has a slow one.
 UNANSWERED |= {"OwnCard.result_unknown"}
 # No bid exceeds a limit here, and no bulk request goes to a live lot.
@@ -934,7 +934,7 @@ class Cluster(RaftTest):
                 api.check("GET", path, gavel.call("GET", path, None, headers))
         self.assertEqual({name for name in api.properties() - api.answered
                           if name.startswith(("Cluster.", "HealthEvent.", "HealthProblem.",
-                                              "Node.", "Transaction."))},
+                                              "LogEntry.", "Node.", "Transaction."))},
                          {"Cluster.public_peers", "Cluster.plain_peers",
                           "Cluster.without_stripe_key", "Cluster.backup_service", "Cluster.log"})
 

@@ -84,8 +84,8 @@ class Handshake(TLSTest):
     def test_a_server_takes_both_secrets_during_a_replacement_and_no_third(self):
         port = self.machine(OTHER_CLUSTER_TOKEN=STRONG_SECRET).ports["auction_service"]
         for secret in (CLUSTER_TOKEN, STRONG_SECRET):
-            self.assertEqual(members(port, secret, "require").stdout,
-                             f"1 leader http://{OTHER_MACHINE}:{port}\n")
+            self.assertIn(f"1 leader http://{OTHER_MACHINE}:{port} reachable ",
+                          members(port, secret, "require").stdout)
         refused = members(port, "the secret of another cluster")
         self.assertEqual(refused.status, 1)
         self.assertIn("uses a different secret", refused.stderr)

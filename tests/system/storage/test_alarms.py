@@ -11,15 +11,15 @@ from harness.health import problems_of, wait_verdict
 from harness.mail_server import MailServer, link_in, text_of
 from harness.movable_clock import MovableClock
 from harness.program import main
+from harness.raft_test import RaftTest
 from harness.setup import read_setup, setup_session
-from harness.system_test import SystemTest
 from harness.waiting import wait_for
 
 DESK = "desk@example.org"
 STEP_S = 100  # shorter than the five minutes after which an absent problem is forgotten
 
 
-class Alarms(SystemTest):
+class Alarms(RaftTest):
     needs_log_file = True
 
     def setUp(self) -> None:
@@ -76,6 +76,35 @@ class Alarms(SystemTest):
         wait_for(lambda: problems_of(gavel)[0] == "ok", 60, "the backup works")
         self.pass_time(gavel, clock, steps=20, mails=3)
         self.assertIn("works again", self.mails.mail_to(DESK, 3)["Subject"])
+
+    def test_a_cluster_that_starts_without_a_majority_mails_the_alarm(self) -> None:
+        cluster, clock = self.cluster(3), MovableClock(self.folder, is_steady_too=True)
+        gavel = self.unstarted_platform(separate=True, auctions=cluster.urls)
+        gavel.processes["accounts_service"].environment |= clock.environment
+        gavel.start()
+        owner = setup_session(gavel)
+        self.assert_answer(gavel.call("PATCH", "/api/setup", {"MAIL_URL": self.mails.url},
+                                      owner.headers, "frontend"), 200)
+        wait_for(lambda: gavel.call("PATCH", f"/api/accounts/{owner.number}", {"email": DESK},
+                                    owner.headers).status < 300, 20, "Gavel can send mails")
+        gavel.call("POST", "/api/sign_in", {"link": link_in(self.mails.mail_to(DESK))})
+        copy = gavel.data_dir / "alarms.sealed"
+        clock.advance(600)  # it reads the addresses again
+        wait_for(copy.exists, 30, "the address is copied")
+        self.assertNotIn(DESK.encode(), copy.read_bytes())
+        gavel.stop()
+        cluster.stop()
+
+        cluster.nodes[1].start()
+        for process in gavel.processes.values():
+            process.start()
+
+        def mailed() -> bool:
+            clock.advance(5)
+            return len(self.mails.mails()) >= 2
+
+        wait_for(mailed, 60, "the alarm")
+        self.assertIn("needs 2 of the 3 nodes", text_of(self.mails.mail_to(DESK, 2)))
 
     def test_mails_that_wait_for_a_mail_server_are_a_problem(self) -> None:
         gavel = self.platform(environment={"MAIL_URL": self.mails.url, "ACCESS": "accounts"})

@@ -11,6 +11,7 @@ import { GatewayMetrics, StreamMetrics, Totals } from './metrics.js';
 import { ActivityPanel } from './activity_panel.js';
 import { MailHint } from '../house/mail_hint.js';
 import { EventsPanel } from './events_panel.js';
+import { LogsPanel } from './logs_panel.js';
 import { SystemMap } from './system_map.js';
 import { VerdictPanel } from './verdict_panel.js';
 import { TransactionsPanel } from './transactions_panel.js';
@@ -37,6 +38,7 @@ export class OperatorsPage {
     const map = new SystemMap();
     const events = new EventsPanel();
     const cluster = new ClusterPanel();
+    const logs = new LogsPanel();
     const transactions = new TransactionsPanel();
     const notices = new WinnerNoticesPanel(model.store);
     // The verdict reports a failing mail server, but not single mails that were refused.
@@ -45,7 +47,7 @@ export class OperatorsPage {
     this.#mails.root.prepend(this.#mailTrouble);
     this.root = element('div', { className: 'view sheet' }, verdict.root, this.#mails.root,
       map.root, element('div', { className: 'status-lists' }, events.root, transactions.root),
-      activity.root, cluster.root, notices.root,
+      activity.root, cluster.root, logs.root, notices.root,
       element('div', { className: 'metrics-columns' },
         this.#totals.root, this.#stream.root, server.root), this.#signIn);
     const noticesPoll = listPoll('api/notifications', 'notifications',
@@ -66,6 +68,7 @@ export class OperatorsPage {
         map.drawCluster(answer);
         events.draw(answer);
         cluster.draw(answer === undefined ? { nodes: [] } : answer);
+        logs.draw(answer);
         // An empty list is read rarely, but with coordinators it can fill at any moment.
         hasCoordinators = answer?.coordinators !== undefined;
       }),

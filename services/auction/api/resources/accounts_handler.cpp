@@ -177,6 +177,8 @@ class AccountsHandler : public JSONRequestHandler {
           submitter_(submitter),
           people_(people) {
         route("GET", "/caller", internal(AnsweredBy::leader), &AccountsHandler::get_caller);
+        route("GET", "/caller/last_known", internal(AnsweredBy::any_node),
+              &AccountsHandler::get_last_known_caller);
         route("GET", "/maximums", internal(AnsweredBy::any_node), &AccountsHandler::list_maximums);
         route("GET", "/accounts", internal(AnsweredBy::leader), &AccountsHandler::list_accounts);
         route("POST", "/accounts", internal(AnsweredBy::leader), &AccountsHandler::create_accounts);
@@ -314,6 +316,17 @@ class AccountsHandler : public JSONRequestHandler {
         Response answer = JSONResponse::rendered(200, std::move(body));
         for (const auto& [name, value] : account_headers(caller)) answer.headers.set(name, value);
         return answer;
+    }
+
+    // From this node's accounts, which may be out of date. It opens only the state of the servers.
+    Response get_last_known_caller(const JSONRequest& request) {
+        require_from_service(request);
+        const CallingAccount caller =
+            find_account(request.caller(), accounts(), house_.clock().now_us());
+        return object_response(200, [&](JSONObject& out) {
+            if (caller.role) out.text("role", to_string(*caller.role));
+            out.text("state", to_string(caller.state));
+        });
     }
 
     // Of the free name in `?bidder=`.

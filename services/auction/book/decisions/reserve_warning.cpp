@@ -22,7 +22,7 @@ ReserveWarning reserve_warning(const Auction& lot, Money price, bool is_for_cler
     return is_high_enough ? ReserveWarning::none : ReserveWarning::may_be_below;
 }
 
-// The commands that replay a proof have no caller, and a proof does not show who has insisted.
+// A proof does not record `force`. The commands that replay it have no caller, and so need none.
 bool needs_force_for_reserve(const AuctionBook& book, const Auction& lot, Money price,
                              const Command& command) {
     return command.rules_version >= Command::rules_of_0_8 && command.caller &&
