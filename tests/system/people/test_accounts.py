@@ -249,6 +249,18 @@ class WholeLinks(AccountsTest):
                 self.assert_answer(self.gavel.call("POST", "/api/sign_in", link), 201)
                 self.assert_answer(self.gavel.call("POST", "/api/sign_in/check", link), 410)
 
+    def test_the_check_of_a_link_names_the_role_with_which_it_signs_in(self):
+        self.gavel = self.platform(environment=ACCOUNTS)
+        [operator] = people(self.gavel, 1, "operator")
+        for path, body, role in (("/api/links", {}, "bidder"),
+                                 ("/api/links", {"role": "clerk"}, "clerk"),
+                                 ("/api/me/recovery_link", {}, "operator")):
+            with self.subTest(role):
+                link = self.gavel.call("POST", path, body, operator.headers).json["link"]
+                check = {"link": link, "with_name": True}
+                checked = self.gavel.call("POST", "/api/sign_in/check", check)
+                self.assertEqual(checked.json["role"], role)
+
 
 class OrderlyStop(AccountsTest):
     def assert_audited(self, gavel: Platform, stop: Callable[[], object]) -> None:

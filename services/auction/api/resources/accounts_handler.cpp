@@ -683,7 +683,11 @@ class AccountsHandler : public JSONRequestHandler {
             return JSONResponse::error({410, "link_used"}, used_link_message);
         }
         if (request.object().value("with_name", json()) != true) return no_content();
-        return JSONResponse(200, {{"name", people_.of(link->account).value("name", json())}});
+        Role role = link->account == house_account ? link->rights.role
+                                                   : accounts().find(link->account)->rights.role;
+        if (link->is_limited(role)) role = Role::bidder;
+        return JSONResponse(200, {{"name", people_.of(link->account).value("name", json())},
+                                  {"role", to_string(role)}});
     }
 
     void redeem_link(const JSONRequest& request, const Responder& respond) {
