@@ -38,6 +38,12 @@ json read_clearable_text(const json& object, const std::string& name, std::size_
     return text.get_ref<const std::string&>().empty() ? json() : text;
 }
 
+// `unsettled` is the response of `GET /accounts/<account>/unsettled`.
+bool awaits_parcel(const json& unsettled) {
+    return std::ranges::any_of(unsettled.at("sales"),
+                               [](const json& sale) { return sale.contains("unsent_parcels"); });
+}
+
 // The member `account` of `GET /sign_in`.
 json describe_account(const Holder& holder) {
     json own{{"name", holder.person.value("name", json())},
@@ -220,7 +226,12 @@ Task<Response> AccountsService::set_name(JSONRequest request) {
 
 Task<Response> AccountsService::set_address(JSONRequest request) {
     const json& object = request.object();
-    json patch{{"address", read_clearable_text(object, "address", limits::max_address_bytes)}};
+    const AccountNumber account = account_of(request);
+    json patch = json::object();
+    const bool has_address = object.contains("address") || !object.contains("tax_number");
+    if (has_address) {
+        patch["address"] = read_clearable_text(object, "address", limits::max_address_bytes);
+    }
     const std::string address = text_member(patch, "address");
     if (object.contains("tax_number")) {
         patch["tax_number"] =
@@ -233,10 +244,17 @@ Task<Response> AccountsService::set_address(JSONRequest request) {
             co_await directory_.get("/sales/" + std::to_string(sale_id) + "?level=linearizable");
         if (found.at("sale").at("rehearsal") == true) patch = patch_in_rehearsal(patch, sale_id);
     }
-    if (const std::uint64_t origin = request.query_number("origin", UINT64_MAX).value_or(0)) {
-        patch["origins"][postal_key(address)] = origin;
+    if (patch.contains("address") && address.find_first_not_of(" \t\r\n") == std::string::npos) {
+        const json unsettled =
+            co_await directory_.get("/accounts/" + std::to_string(account) + "/unsettled");
+        if (awaits_parcel(unsettled)) {
+            throw invalid_field("address", "a parcel is due, so the address cannot be removed",
+                                {409, "address_needed"});
+        }
     }
-    co_await directory_.patch(account_of(request), patch);
+    const std::uint64_t origin = request.query_number("origin", UINT64_MAX).value_or(0);
+    if (has_address && origin != 0) patch["origins"][postal_key(address)] = origin;
+    co_await directory_.patch(account, patch);
     co_return no_content();
 }
 

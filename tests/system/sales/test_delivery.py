@@ -60,6 +60,19 @@ class Desk(DeliveryTest, RestoreTest):
         self.ask("POST", self.delivery + "/parcels", {})
         self.assertEqual(self.work(), [])
 
+    def test_the_address_cannot_be_removed_while_a_parcel_is_due(self) -> None:
+        path = f"/accounts/{self.ann.number}/address"
+        self.choose_delivery(self.ann)
+        self.ask("PUT", self.delivery + "/postage", {"amount": 0})
+        for caller in (self.ann.headers, OPERATOR, people(self.gavel, 1, "clerk")[0].headers):
+            for address in ("", " \n"):
+                refusal = self.ask("PUT", path, {"address": address}, 409, caller)
+                self.assert_has(refusal, code="address_needed", param="address")
+        self.ask("PUT", path, {"tax_number": "GB 1"}, 204, self.ann.headers)
+        self.assert_has(self.pay(self.bill, 50), address=ADDRESS, tax_number="GB 1")
+        self.ask("POST", self.delivery + "/parcels", {})
+        self.ask("PUT", path, {"address": ""}, 204, self.ann.headers)
+
     def test_a_corrected_postage_keeps_its_tax_rate(self) -> None:
         self.choose_delivery(self.ann)
         for postage, percent in (({"amount": 5, "tax_percent": 19}, 19), ({"amount": 6}, 19),
