@@ -145,11 +145,11 @@ constexpr RoutePolicy with_secret_in_path(RoutePolicy changed) {
 // to whom.
 constexpr std::string_view of_lot =
     "starting_bid closes_at seller currency increments buy_now_price buy_now_policy "
-    "hammer_tax_percent value live";
+    "hammer_tax_percent value live bids_on_steps";
 constexpr std::string_view of_relisted_lot =
     "sale_id sell_twice starting_bid closes_at duration_seconds opens_at seller currency format "
     "increments proxy soft_close dutch retractions buy_now_price buy_now_policy hammer_tax_percent "
-    "value live units";
+    "value live units bids_on_steps";
 constexpr std::string_view of_item =
     "price levels stock max_per_buyer goal value tax_percent available_in_preview admits "
     "available_after_close price_includes_tax seats on_sale_until";

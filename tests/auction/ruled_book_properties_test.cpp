@@ -128,6 +128,7 @@ class RandomHouse {
         if (rules.format == Format::english) {
             rules.increments =
                 below(2) == 0 ? Increments::ebay() : Increments::fixed(money(1 + below(5)));
+            rules.bids_on_steps = rules.increments == Increments::fixed(money(2));
             rules.proxy = below(4) > 0;
             rules.retractions = below(2) == 0;
             if (below(3) == 0) rules.buy_now_price = money(95 + below(30));

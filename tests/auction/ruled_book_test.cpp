@@ -39,6 +39,22 @@ TEST_CASE("maximums lead to public bids, and stay secret") {
     CHECK(b.code_of(maximum(b.id, "cy", 159)) == Code::too_low);
 }
 
+TEST_CASE("with bids on steps, a penny does not beat an earlier maximum") {
+    AuctionRules rules = proxy_rules();
+    rules.bids_on_steps = true;
+    rules.reserve = Money{72 * Money::units_per_whole};
+    RuledBook b(rules);
+    b.apply(maximum(b.id, "ann", 100));
+    const Outcome refused = b.apply(maximum(b.id, "bob", 101)).outcome;
+    CHECK(refused.code == OutcomeCode::off_step);
+    CHECK(refused.nearest ==
+          NearestSteps{100 * Money::units_per_whole, 105 * Money::units_per_whole});
+    CHECK(b.apply(maximum(b.id, "ann", 76)).outcome.nearest.below == 0);
+    CHECK(b.code_of(bid(b.id, "bob", 76)) == Code::too_low);
+    CHECK(b.code_of(bid(b.id, "bob", 100)) == Code::accepted);
+    CHECK(public_bids(b.auction()) == "ann 75, bob 100, ann 100 automatic");
+}
+
 TEST_CASE("a plain auction has no maximums, no price to buy it and no retractions") {
     TimedBook b;
     const auto id = b.make("Lamp", 50, 60);

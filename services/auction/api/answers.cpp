@@ -91,6 +91,20 @@ Response over_limit(std::int64_t left_units) {
                    "over_limit");
 }
 
+Response off_step(const NearestSteps& nearest) {
+    std::string message(row_of(OutcomeCode::off_step).text);
+    std::string amounts;
+    const char* before = ": bid ";
+    for (const auto& [name, units] :
+         {std::pair("step_below", nearest.below), std::pair("step_above", nearest.above)}) {
+        if (units == 0) continue;
+        const std::string amount = format_decimal({units, Money::Notation::decimal});
+        (message += std::exchange(before, " or ")) += amount;
+        amounts.append(",\"").append(name).append("\":").append(amount);
+    }
+    return refused(R"({"ok":false,"message":")" + message + '"' + amounts + '}', "off_step");
+}
+
 // An auction with rules adds its public rule state, such as the least next bid.
 Response too_low(const BidOutcome& outcome, const AuctionDocument* document) {
     if (document == nullptr || !document->has_rules()) return refused(too_low_body, "too_low");
@@ -106,6 +120,7 @@ Response render(const BidOutcome& outcome, const AuctionDocument* document, int 
                 bool lean) {
     if (outcome.code == OutcomeCode::too_low) return too_low(outcome, document);
     if (outcome.code == OutcomeCode::over_limit) return over_limit(outcome.left_units);
+    if (outcome.code == OutcomeCode::off_step) return off_step(outcome.nearest);
     if (const auto refusal = refusal_of(outcome.code, outcome.status)) {
         return JSONResponse::error(
             invalid_field(refusal->field, std::string(refusal->message), refusal->status));
@@ -207,10 +222,10 @@ class BulkResults {
 Response answer_for(const Outcome& outcome, const AuctionDocument* document, int success_status,
                     bool lean) {
     const auto of_sale = outcome.sale_id == 0 ? std::nullopt : refusal_in_sale(outcome.code);
-    Response response =
-        of_sale ? JSONResponse::error(of_sale->status, of_sale->message)
-                : render({outcome.code, outcome.status, outcome.bid_count, outcome.left_units},
-                         document, success_status, lean);
+    Response response = of_sale ? JSONResponse::error(of_sale->status, of_sale->message)
+                                : render({outcome.code, outcome.status, outcome.bid_count,
+                                          outcome.left_units, outcome.nearest},
+                                         document, success_status, lean);
     response.headers.add("Gavel-Index", std::to_string(outcome.index));
     if (response.status == 503) response.headers.set("Retry-After", "60");
     if (response.status == 401) response.headers.set("WWW-Authenticate", "Bearer");

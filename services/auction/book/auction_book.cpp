@@ -530,6 +530,7 @@ BidOutcome AuctionBook::decide_by_rules(Auction& auction, const std::string& bid
     if (decision.bought) end_auction(auction, AuctionStatus::bought);
     BidOutcome outcome{decision.code, auction.status,
                        static_cast<std::uint32_t>(auction.bids.size())};
+    outcome.nearest = decision.nearest;
     if (decision.code == OutcomeCode::over_limit) {
         outcome.left_units = std::max<std::int64_t>(*affordable, 0);
     }

@@ -48,12 +48,13 @@ struct LotKind {
     bool proxy = false;
     std::optional<SoftClose> soft_close = {};  // without a hard end
     bool retractions = false;
+    bool bids_on_steps = false;
     bool operator==(const LotKind&) const = default;
 };
 
 inline LotKind kind_of(const AuctionRules& rules) {
-    LotKind kind{rules.is_live, rules.format,     rules.increments,
-                 rules.proxy,   rules.soft_close, rules.retractions};
+    LotKind kind{rules.is_live,    rules.format,      rules.increments,   rules.proxy,
+                 rules.soft_close, rules.retractions, rules.bids_on_steps};
     if (kind.soft_close) kind.soft_close->hard_end_us = 0;
     return kind;
 }
@@ -67,6 +68,7 @@ inline AuctionRules with_kind(const AuctionRules& before, const LotKind& kind) {
     const bool keeps_steps =
         kind.format == Format::english && before.increments.kind != Increments::Kind::none;
     rules.increments = keeps_steps ? before.increments : kind.increments;
+    rules.bids_on_steps = keeps_steps ? before.bids_on_steps : kind.bids_on_steps;
     rules.is_live = kind.is_live;
     rules.format = kind.format;
     rules.proxy = kind.proxy;
@@ -101,10 +103,11 @@ struct EditAuction {
     std::optional<std::optional<Percent>> hammer_tax = {};
     std::optional<std::optional<std::int64_t>> value = {};
     std::optional<LotKind> kind = {};  // has no effect on a lot that is of this kind already
+    std::optional<bool> bids_on_steps = {};
 
     bool changes_rules() const {
         return reserve || seller || currency || increments || buy_now_price || buy_now_policy ||
-               kind;
+               kind || bids_on_steps;
     }
     bool operator==(const EditAuction&) const = default;
 };
@@ -126,6 +129,8 @@ inline AuctionRules rules_after(const EditAuction& edit, AuctionRules rules) {
     if (edit.seller) rules.seller = *edit.seller;
     if (edit.currency) rules.currency = *edit.currency;
     if (edit.increments) rules.increments = *edit.increments;
+    if (rules.increments.kind == Increments::Kind::none) rules.bids_on_steps = false;
+    if (edit.bids_on_steps) rules.bids_on_steps = *edit.bids_on_steps;
     if (edit.buy_now_price) rules.buy_now_price = *edit.buy_now_price;
     if (!rules.buy_now_price) rules.buy_now_policy = BuyNowPolicy::until_first_bid;
     if (edit.buy_now_policy) rules.buy_now_policy = *edit.buy_now_policy;

@@ -37,6 +37,13 @@ constexpr bool is_lasting(OutcomeCode code) {
     return outcome_permanences[static_cast<std::size_t>(code)] == Permanence::lasting;
 }
 
+// The valid amounts next to a bid that is not on a step, in units of Money; 0 where there is none.
+struct NearestSteps {
+    std::int64_t below = 0;
+    std::int64_t above = 0;
+    bool operator==(const NearestSteps&) const = default;
+};
+
 // The outcome of one bid. Small, since the answer can be rendered again from it and the auction's
 // list of bids, which only grows.
 struct BidOutcome {
@@ -44,6 +51,7 @@ struct BidOutcome {
     AuctionStatus status = AuctionStatus::open;  // of the auction, after the bid
     std::uint32_t bid_count = 0;                 // likewise
     std::int64_t left_units = 0;  // over_limit: the most that the account can pay for the auction
+    NearestSteps nearest = {};    // off_step
     bool operator==(const BidOutcome&) const = default;
 };
 
@@ -62,7 +70,8 @@ struct Outcome {
     // The number of auctions extended or marked, or of documents issued. For a command on an item
     // or an order, its id.
     std::uint32_t affected = 0;
-    std::int64_t note = 0;  // noted: NoteRequest::note
+    std::int64_t note = 0;      // noted: NoteRequest::note
+    NearestSteps nearest = {};  // as in BidOutcome
 
     bool is_replayed = false;  // of an earlier command with the same key; set by the house
     bool operator==(const Outcome&) const = default;

@@ -8,6 +8,7 @@
 #include "services/auction/book/live_engine.h"
 #include "services/auction/rules/buy_now.h"
 #include "services/auction/rules/retraction.h"
+#include "services/auction/rules/steps.h"
 
 namespace gavel::auction {
 namespace {
@@ -36,6 +37,26 @@ Lead lowest_lead(const Auction& auction) {
     return auction.rule_state->rules.retractions ? public_lead(auction, 0) : lead_of(auction);
 }
 
+// Refuses an offer that is high enough, but lies between the steps of a lot with `bids_on_steps`.
+// The auctioneer of a live lot can ask for any amount, so the ask is always valid, except as the
+// leader's next maximum.
+std::optional<RulesEngine::Decision> refusal_by_steps(const Auction& auction, const Offer& offer) {
+    const AuctionRules& rules = auction.rule_state->rules;
+    const Steps steps(rules, auction.starting_bid);
+    const std::int64_t units = offer.amount.units;
+    if (!rules.bids_on_steps || steps.has(units)) return std::nullopt;
+    NearestSteps nearest{steps.below(units), steps.above(units)};
+    const bool raises_own = offer.is_maximum && offer.bidder == auction.highest_bidder();
+    if (auction.live() != nullptr && !raises_own) {
+        const std::int64_t ask = hammer_of(auction).ask(auction.live()->now);
+        if (units == ask) return std::nullopt;
+        nearest.below = std::max(nearest.below, ask);
+    }
+    if (raises_own && nearest.below <= auction.current_bid().units) nearest.below = 0;
+    if (nearest.above > limits::max_money_units / auction.units()) nearest.above = 0;
+    return RulesEngine::Decision{.code = OutcomeCode::off_step, .nearest = nearest};
+}
+
 }  // namespace
 
 RulesEngine::Decision RulesEngine::bid(const Offer& offer, const std::string* caller) {
@@ -48,6 +69,7 @@ RulesEngine::Decision RulesEngine::bid(const Offer& offer, const std::string* ca
 RulesEngine::Decision RulesEngine::bid_live(const Offer& offer) {
     const LiveMove move = move_of(offer);
     if (const auto refusal = live_refusal(auction_, move)) return {*refusal};
+    if (const auto refusal = refusal_by_steps(auction_, offer)) return *refusal;
     if (offer.amount.units > affordable_units_) return {OutcomeCode::over_limit};
     append_live_bids(auction_, hammer_of(auction_).apply(*rule_state().live, move), log_us_);
     return {OutcomeCode::accepted};
@@ -82,6 +104,7 @@ RulesEngine::Decision RulesEngine::bid_rising(const Offer& offer) {
     const RisingPrice rising(rules(), auction_.starting_bid);
     const Ruling ruling = rising.rule(before, offer);
     if (ruling.kind == Ruling::Kind::too_low) return {OutcomeCode::too_low};
+    if (const auto refusal = refusal_by_steps(auction_, offer)) return *refusal;
     // Also if another maximum is higher: the answer must not reveal that.
     if (offer.amount.units > affordable_units_) return {OutcomeCode::over_limit};
     // The house voids the latest offer, whatever its effect was: a proof cannot show that.

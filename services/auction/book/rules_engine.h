@@ -43,7 +43,8 @@ class RulesEngine {
 
     struct Decision {
         OutcomeCode code = OutcomeCode::accepted;
-        bool bought = false;  // the auction ends
+        bool bought = false;        // the auction ends
+        NearestSteps nearest = {};  // off_step
     };
     // `caller` is the account that sent the bid, if it must not be the seller; or null.
     Decision bid(const Offer& offer, const std::string* caller);

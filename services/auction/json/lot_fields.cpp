@@ -201,6 +201,7 @@ constexpr std::array all_lot_fields{
     not_in_sale(fixed_rule<&Rules::opens_at_us, &Field::time_us>("opens_at")),
     fixed_rule<&Rules::dutch, read_dutch>("dutch"),
     fixed_rule<&Rules::retractions, &Field::flag>("retractions"),
+    rule<&Rules::bids_on_steps, &Edit::bids_on_steps, &Field::flag>("bids_on_steps"),
     LotField{"live", Group::of_sale, set_live, edit_kind},
     LotField{"units", Group::of_sale, set_units},
 };

@@ -193,6 +193,7 @@ std::string public_rules(const Auction& auction, const PublicClock& clock) {
     if (rules.increments.kind != Increments::Kind::none) {
         append_increments(members.begin("increments"), rules.increments);
     }
+    if (rules.bids_on_steps) members.flag("bids_on_steps", true);
     if (rules.proxy) members.flag("proxy", true);
     if (rules.buy_now_price) {
         members.money("buy_now_price", *rules.buy_now_price);

@@ -18,7 +18,12 @@ using nlohmann::json;
 // itself, or if the lot's other fields rule it out.
 bool applies_to(const json& lot, const std::string& name) {
     if (lot.contains(name)) return false;
-    if (lot.value("live", json()) == true) return name == "increments";
+    const bool is_live = lot.value("live", json()) == true;
+    if (name == "bids_on_steps") {
+        const json increments = lot.value("increments", json(true));
+        if (increments.is_null() || increments == "none") return false;
+    }
+    if (is_live) return name == "increments" || name == "bids_on_steps";
     if (name == "buy_now_policy") return Fields(lot).find("buy_now_price").has_value();
     const std::string format = text_member(lot, "format");
     return format.empty() || format == to_string(Format::english);
@@ -53,8 +58,11 @@ CreateAuction read_new_lot(json object, const Sale& sale) {
     const bool is_live = object.value("live", json()) == true;
     const bool rises = text_member(object, "format").empty() || object["format"] == "english";
     if (is_live && rises && !Fields(object).find("proxy")) object["proxy"] = true;
+    // eBay's table may be too fine for the currency, so any step stands for it during the checks.
+    const bool needs_increments = is_live && !Fields(object).find("increments");
+    if (needs_increments && rises) object["increments"] = 1;
     CreateAuction create = read_create(object);
-    if (is_live && !Fields(object).find("increments")) {
+    if (needs_increments) {
         create.rules->increments = Increments::ebay_in(create.rules->smallest_units());
     }
     create.sale_id = sale.id;

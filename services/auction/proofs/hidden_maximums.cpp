@@ -16,8 +16,8 @@ Money HiddenMaximums::capped(std::uint64_t act, Money most) const {
 // Records the alternative that the latest maximums were below the reserve. It covers only the acts
 // since the price was last at the ceiling or above, because an earlier maximum cannot both still
 // stand and be below the reserve.
-void HiddenMaximums::note_unreached_reserve(std::uint64_t act, Money reserve, std::int64_t step) {
-    Ceiling ceiling{act + 1, act, reserve.units - step};
+void HiddenMaximums::note_unreached_reserve(std::uint64_t act, Money reserve, const Steps& steps) {
+    Ceiling ceiling{act + 1, act, steps.below(reserve.units)};
     while (ceiling.first_act > 1 && price_after(ceiling.first_act - 1).units < ceiling.units) {
         --ceiling.first_act;
     }
@@ -25,18 +25,18 @@ void HiddenMaximums::note_unreached_reserve(std::uint64_t act, Money reserve, st
 }
 
 Money HiddenMaximums::next(std::uint64_t act, const std::string& bidder, Money most, Money leading,
-                           std::int64_t step) {
+                           const Steps& steps) {
     const std::size_t number = count_++;
     // The guess says that this maximum is idle. It must be above the price, so the lowest such
     // amount is the one most certain to be idle.
-    if (guess_.idle.contains(number)) return {price_after(act).units + step};
+    if (guess_.idle.contains(number)) return {steps.above(price_after(act).units)};
     if (steps_.empty() || bidder != leader_) {
         if (known_act_ == act) leading = std::max(leading, known_);
         leader_ = bidder;
-        steps_ = {{first_amount(act, most, leading, step)}};
+        steps_ = {{first_amount(act, most, leading, steps)}};
         doubtful_ = leading > price_after(act) ? std::optional(number) : std::nullopt;
     } else if (guess_.raises.contains(number)) {
-        steps_.push_back({{steps_.back().maximum.units + step}});
+        steps_.push_back({{steps.above(steps_.back().maximum.units)}});
     } else {
         steps_.back().last_idle = number;
     }
@@ -46,14 +46,16 @@ Money HiddenMaximums::next(std::uint64_t act, const std::string& bidder, Money m
 // Chooses the amount of a leader's first hidden maximum. It leaves room below `most` for the raises
 // that the guess assumes later, but stays above the prices that the maximum may have to withstand.
 Money HiddenMaximums::first_amount(std::uint64_t act, Money most, Money leading,
-                                   std::int64_t step) const {
+                                   const Steps& steps) const {
     const auto raises = std::distance(guess_.raises.lower_bound(count_), guess_.raises.end());
     if (raises == 0) return most;
     Money highest = leading;
     for (; act <= prices_->size() && price_after(act) < most; ++act) {
         highest = std::max(highest, price_after(act));
     }
-    return {std::min(most.units, std::max(most.units - raises * step, highest.units + step))};
+    std::int64_t with_room = most.units;
+    for (auto raise = raises; raise > 0; --raise) with_room = steps.below(with_room);
+    return {std::min(most.units, std::max(with_room, steps.above(highest.units)))};
 }
 
 // A maximum with a known amount is below the hidden ones that stand, so it is idle and adds no

@@ -11,6 +11,7 @@
 
 #include "common/base/money.h"
 #include "services/auction/rules/rising_price.h"
+#include "services/auction/rules/steps.h"
 
 namespace gavel::auction {
 
@@ -58,14 +59,14 @@ class HiddenMaximums {
     // The lower one of `most` and the ceilings for a maximum of this act.
     Money capped(std::uint64_t act, Money most) const;
     // In the replay, a maximum has lifted the price to the reserve. In the proof, none has.
-    void note_unreached_reserve(std::uint64_t act, Money reserve, std::int64_t step);
+    void note_unreached_reserve(std::uint64_t act, Money reserve, const Steps& steps);
 
     // The other functions are for lots with retractions.
 
     // The amount of the next hidden maximum. `most` is the highest possible one, and `leading` the
     // leader's maximum before the act.
     Money next(std::uint64_t act, const std::string& bidder, Money most, Money leading,
-               std::int64_t step);
+               const Steps& steps);
     // The next offer, if its amount is known.
     void note_known(std::uint64_t act, const Offer& offer);
     // Before a retraction is applied.
@@ -90,7 +91,7 @@ class HiddenMaximums {
     };
 
     Money price_after(std::uint64_t act) const { return prices_->at(act - 1); }
-    Money first_amount(std::uint64_t act, Money most, Money leading, std::int64_t step) const;
+    Money first_amount(std::uint64_t act, Money most, Money leading, const Steps& steps) const;
     void add(const Choice& choice);
 
     Guess guess_;

@@ -93,7 +93,8 @@ class Replay {
         const AuctionRules& rules = auction.rule_state->rules;
         if (!rules.reserve || prices_[act.n - 1].units == 0) return;
         if (prices_[act.n - 1] < *rules.reserve && auction.current_bid() >= *rules.reserve) {
-            hidden_.note_unreached_reserve(act.n, *rules.reserve, rules.smallest_units());
+            hidden_.note_unreached_reserve(act.n, *rules.reserve,
+                                           Steps(rules, auction.starting_bid));
         }
     }
 
@@ -396,21 +397,21 @@ class Replay {
         Money amount{limits::max_money_units / auction.units()};
         if (auction.rule_state == nullptr) return amount;
         const AuctionRules& rules = auction.rule_state->rules;
-        const std::int64_t step = rules.smallest_units();
+        const Steps steps(rules, auction.starting_bid);
         if (rules.format == Format::english && text_member(act.object, "status") != "BOUGHT") {
             if (rules.buy_now_price && rules.buy_now_policy == BuyNowPolicy::always) {
-                amount.units = std::min(amount.units, rules.buy_now_price->units - step);
+                amount.units = std::min(amount.units, steps.below(rules.buy_now_price->units));
             }
             const json price = act.object.value("price", json());
             if (rules.reserve && price.is_number() && read_money(price, "price") < *rules.reserve) {
-                amount.units = std::min(amount.units, rules.reserve->units - step);
+                amount.units = std::min(amount.units, steps.below(rules.reserve->units));
             }
             amount = hidden_.capped(act.n, amount);
         }
-        amount.units -= amount.units % step;
+        amount.units = steps.at_most(amount.units);
         const bool needs_order = rules.retractions && !act.object.contains("status");
         if (!needs_order) return amount;
-        return hidden_.next(act.n, bidder, amount, auction.rule_state->maximum, step);
+        return hidden_.next(act.n, bidder, amount, auction.rule_state->maximum, steps);
     }
 
     // Fails unless the act's line agrees with the state that the rules have produced.

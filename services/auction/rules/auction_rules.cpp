@@ -71,6 +71,7 @@ BrokenRule format_error(const AuctionRules& rules, Money starting_bid) {
     return first_error({
         {rules.increments.kind != Increments::Kind::none, "increments",
          "increments" + without_sense},
+        {rules.bids_on_steps, "bids_on_steps", "bids_on_steps" + without_sense},
         {rules.proxy, "proxy", "proxy" + without_sense},
         {rules.buy_now_price.has_value(), "buy_now_price", "buy_now_price" + without_sense},
         {rules.soft_close.has_value(), "soft_close", "soft_close" + without_sense},
@@ -180,6 +181,8 @@ BrokenRule broken_rule(const AuctionRules& rules, Money starting_bid, bool has_e
     return first_error({
         {rules.proxy && !rules.currency && rules.increments.kind == Increments::Kind::none, "proxy",
          "proxy needs increments or a currency, which determine the step of automatic bids"},
+        {rules.bids_on_steps && rules.increments.kind == Increments::Kind::none, "bids_on_steps",
+         "bids_on_steps needs increments"},
         {rules.reserve && *rules.reserve <= starting_bid, "reserve",
          "reserve must be above starting_bid"},
         {!buy_now_price && rules.buy_now_policy != BuyNowPolicy::until_first_bid, "buy_now_policy",

@@ -50,6 +50,7 @@ struct AuctionRules {
     bool is_live = false;  // an auctioneer calls it (live/hammer.h); only in a sale
     // Of a live lot: bids are for one unit, and the buyer pays for all. 0 is 1.
     std::int64_t units = 0;
+    bool bids_on_steps = false;  // bids and maximums must lie on the steps (steps.h)
     bool operator==(const AuctionRules&) const = default;
 
     bool is_sealed() const {

@@ -4,9 +4,14 @@
 #include <cassert>
 #include <utility>
 
+#include "services/auction/rules/steps.h"
+
 namespace gavel::auction {
 
 Money RisingPrice::one_step_above(Money amount) const {
+    if (rules_.bids_on_steps) {
+        return {Steps(rules_, starting_bid_).above(amount.units), Money::Notation::decimal};
+    }
     const std::int64_t step =
         std::max(rules_.increments.step_units_at(amount), rules_.smallest_units());
     return {amount.units + step, Money::Notation::decimal};
@@ -20,7 +25,8 @@ Money RisingPrice::min_next_bid(const Lead& lead) const {
 
 Lead RisingPrice::lifted_to_reserve(Lead lead) const {
     if (rules_.reserve && lead.maximum >= *rules_.reserve && lead.price < *rules_.reserve) {
-        lead.price = {rules_.reserve->units, Money::Notation::decimal};
+        const std::int64_t step = Steps(rules_, starting_bid_).for_reserve();
+        lead.price = {std::min(step, lead.maximum.units), Money::Notation::decimal};
     }
     return lead;
 }

@@ -50,6 +50,7 @@ struct Ruling {
 // - Of equal maximums the earlier one leads.
 // - A leader who raises his own maximum does not raise the price.
 // - A maximum that reaches the reserve raises the price to the reserve.
+// - With `bids_on_steps`, Gavel's own bids lie on the steps too, also the one for the reserve.
 class RisingPrice {
   public:
     // Borrows the rules.

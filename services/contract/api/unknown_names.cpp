@@ -156,8 +156,9 @@ class NameCheck {
 
 std::span<const std::string_view> deciding_fields() {
     static constexpr std::string_view names[] = {
-        "format",     "increments", "proxy", "reserve",     "buy_now_price", "buy_now_policy",
-        "soft_close", "opens_at",   "dutch", "retractions", "sale_id",       "max_amount"};
+        "format",         "increments", "proxy",        "reserve", "buy_now_price",
+        "buy_now_policy", "soft_close", "opens_at",     "dutch",   "retractions",
+        "sale_id",        "max_amount", "bids_on_steps"};
     return names;
 }
 

@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include "services/auction/rules/steps.h"
 #include "tests/auction/rules/amounts.h"
 
 namespace gavel::auction {
@@ -27,6 +28,24 @@ TEST_CASE("a fixed step is the same at every price, and no increments are no ste
     for (const double price : {0.01, 1.0, 1e11}) {
         CHECK(Increments::fixed(amount_of(2.5)).step_units_at(amount_of(price)) == 25'000);
         CHECK(Increments().step_units_at(amount_of(price)) == 0);
+    }
+}
+
+TEST_CASE("the steps of a lot are the amounts that least bids reach from its starting bid") {
+    AuctionRules rules;
+    rules.bids_on_steps = true;
+    rules.increments = {Increments::Kind::table,
+                        {{20, 3}, {21, 4}, {50, 7}, {Increments::no_end, 40}}};
+    for (std::int64_t first = 1; first < 60; ++first) {
+        const Steps steps(rules, {first});
+        std::int64_t step = first;
+        for (std::int64_t units = first; units < 200; ++units) {
+            CAPTURE(first);
+            CAPTURE(units);
+            if (units == step + rules.increments.step_units_at({step})) step = units;
+            REQUIRE(steps.at_most(units) == step);
+            REQUIRE(steps.above(units) == step + rules.increments.step_units_at({step}));
+        }
     }
 }
 

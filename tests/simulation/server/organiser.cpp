@@ -54,6 +54,10 @@ void Organiser::change_sale() {
         if (is_sealed) lot["format"] = "vickrey";
         if (!is_sealed) lot["retractions"] = true;
         if (!is_sealed) lot["buy_now_price"] = first_buy_now_price;
+        if (!is_sealed && world_.queue().happens(0.3)) {
+            lot["bids_on_steps"] = true;
+            lot["increments"] = {{{"below", 20}, {"step", 2}}, {{"step", 3}}};
+        }
         if (lots_.size() % 2 == 0) lot["seller"] = consignor;
         if (lots_.size() % 4 == 2) lot["reserve"] = 8;  // above the price of a copy
         writer_.write("POST", "/auctions", lot, [this](const json& answer) {

@@ -81,12 +81,12 @@ class Lots(SystemTest):
                 ({}, "give at least one of name, description, category, images, starting_bid, "
                      "closes_at, estimate_low, estimate_high, donor, reserve, seller, currency, "
                      "lot_number, increments, buy_now_price, buy_now_policy, hammer_tax_percent, "
-                     "value, live"),
+                     "value, bids_on_steps, live"),
                 ({"proxy": True}, "proxy is not a known field: The fields are name, description, "
                                   "category, estimate_low, estimate_high, donor, images, "
                                   "starting_bid, closes_at, reserve, seller, currency, lot_number, "
                                   "increments, buy_now_price, buy_now_policy, value, "
-                                  "hammer_tax_percent, live"),
+                                  "hammer_tax_percent, live, bids_on_steps"),
                 ({"donor": 5}, "donor must be text"),
                 ({"estimate_low": 9, "estimate_high": 8},
                  "estimate_low must not be above estimate_high"),

@@ -51,6 +51,32 @@ class Rules(SystemTest):
         self.assertEqual([(n["winner"], n["amount"], n["reason"]) for n in gavel.notices(after=0)],
                          [("ann", 70.0, "Closed manually"), ("cy", 50.0, "Sold")])
 
+    def test_with_bids_on_steps_a_penny_does_not_beat_an_earlier_maximum(self) -> None:
+        gavel = self.platform()
+        lot = gavel.create("Clock", starting_bid=100, increments=10, proxy=True, reserve=125,
+                           bids_on_steps=True)
+        self.assertEqual(self.post(gavel, lot, "bid", bidder="ann", max_amount=200)["current_bid"],
+                         130)
+        path, penny = f"/api/auctions/{lot['id']}/bid", {"bidder": "bob", "max_amount": 200.01}
+        for _ in range(2):
+            refusal = gavel.call("POST", path, penny, {"Idempotency-Key": "penny"})
+            self.assertEqual(refusal.status, 409)
+            self.assert_has(refusal.json, code="off_step", step_below=200, step_above=210)
+            gavel.kill()
+            gavel.start()
+        self.assert_has(self.post(gavel, lot, "bid", bidder="bob", max_amount=200),
+                        highest_bidder="ann", current_bid=200, min_next_bid=210)
+
+    def test_a_refused_edit_names_the_rule_that_it_breaks(self) -> None:
+        gavel = self.platform()
+        for rules, change, name in (({"reserve": 80}, {"starting_bid": 80}, "reserve"),
+                                    ({"buy_now_price": 90}, {"starting_bid": 95}, "buy_now_price"),
+                                    ({"currency": "EUR"}, {"bids_on_steps": True}, "bids_on_steps")):
+            path = "/api/auctions/" + gavel.create("Lamp", **rules)["id"]
+            refusal = gavel.call("PATCH", path, change, OPERATOR)
+            self.assertEqual(refusal.status, 400)
+            self.assert_has(refusal.json, code="breaks_rules", param=name)
+
     def test_no_log_line_and_no_answer_contains_a_secret(self):
         secrets = ["91827364.5", "77123.45", "66778.89", "918273.64"]
         gavel = self.platform(separate=True, environment={"LOG_LEVEL": "debug"})

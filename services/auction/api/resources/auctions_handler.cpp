@@ -2,12 +2,14 @@
 #include <utility>
 
 #include "common/http/client/forwarding.h"
+#include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/auction_list.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/settlements.h"
 #include "services/auction/json/create_input.h"
 #include "services/auction/json/sale_input.h"
+#include "services/auction/rules/broken_rule.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {
@@ -75,8 +77,26 @@ class AuctionsHandler : public JSONRequestHandler {
             const Sale* const sale = lot == nullptr ? nullptr : book.sales().find(lot->sale_id());
             if (sale != nullptr) edit.kind = kind_in_sale(edit.kind->is_live, *sale);
         }
-        submitter_.submit(request, std::move(edit), submitter_.render_auction(request, 200),
-                          respond);
+        Render render = naming_broken_rule(submitter_.render_auction(request, 200), edit);
+        submitter_.submit(request, std::move(edit), std::move(render), respond);
+    }
+
+    // Makes the refusal `breaks_rules` say which rule the edit breaks, as that of a create does.
+    Render naming_broken_rule(Render render, EditAuction edit) const {
+        return [this, render = std::move(render), edit = std::move(edit)](const Outcome& outcome) {
+            const Auction* const lot = house_.live().book().find(edit.auction_id);
+            if (outcome.code != OutcomeCode::breaks_rules || lot == nullptr) return render(outcome);
+            const bool has_end =
+                lot->place || edit.closes_at_us.value_or(lot->closing_time_us) != 0;
+            const BrokenRule broken =
+                broken_rule(rules_after(edit, lot->rules_or_plain()),
+                            edit.starting_bid.value_or(lot->starting_bid), has_end);
+            if (broken.text.empty()) return render(outcome);
+            Response response = JSONResponse::error(
+                invalid_field(broken.field, broken.text, {400, "breaks_rules"}));
+            response.headers.set("Gavel-Index", std::to_string(outcome.index));
+            return response;
+        };
     }
 
     template <class T>

@@ -26,6 +26,7 @@ inline Outcome outcome_for(const Auction& auction, OutcomeCode code) {
 inline Outcome outcome_for(const Auction& auction, const BidOutcome& bid) {
     Outcome outcome = outcome_for(auction, bid.code, bid.status);
     outcome.left_units = bid.left_units;
+    outcome.nearest = bid.nearest;
     return outcome;
 }
 

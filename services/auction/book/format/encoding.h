@@ -20,6 +20,7 @@ namespace gavel::auction {
 void fields(Is<BidOutcome> auto& outcome, auto& codec) {
     codec(outcome.code, outcome.status, outcome.bid_count);
     if (outcome.code == OutcomeCode::over_limit) codec(outcome.left_units);
+    if (outcome.code == OutcomeCode::off_step) codec(outcome.nearest.below, outcome.nearest.above);
     codec.require(outcome.code <= last_outcome_code && outcome.status <= AuctionStatus::cancelled,
                   "an outcome has an unknown code or status");
 }
@@ -32,6 +33,7 @@ void fields(Is<Outcome> auto& outcome, Codec& codec) {
     auto& count = Codec::reads || outcome.affected == 0 ? outcome.bid_count : outcome.affected;
     codec(outcome.index, id, outcome.code, outcome.status, count, outcome.bids);
     if (outcome.code == OutcomeCode::over_limit) codec(outcome.left_units);
+    if (outcome.code == OutcomeCode::off_step) codec(outcome.nearest.below, outcome.nearest.above);
     if (outcome.code == OutcomeCode::accounts_changed) codec(outcome.account);
     if (outcome.code == OutcomeCode::noted) codec(outcome.note);
     codec.require(outcome.code <= last_outcome_code && outcome.status <= AuctionStatus::cancelled,
@@ -112,7 +114,8 @@ void fields(Is<EditAuction> auto& edit, auto& codec) {
                    field<11, 19>(edit.buy_now_policy),  //
                    field<12, 19>(edit.hammer_tax),      //
                    field<13, 21>(edit.value),           //
-                   field<14, 35>(edit.kind));
+                   field<14, 35>(edit.kind),            //
+                   field<15, 36>(edit.bids_on_steps));
     require_units(edit.value.value_or(0).value_or(0), 0, codec);
     codec.require(edit.buy_now_policy.value_or(BuyNowPolicy::always) <= BuyNowPolicy::always,
                   "a rule of an auction has an unknown value");
@@ -149,6 +152,7 @@ void fields(Is<SoftClose> auto& soft_close, auto& codec) {
 void fields(Is<LotKind> auto& kind, auto& codec) {
     codec(kind.is_live, kind.format, kind.increments, kind.proxy, kind.soft_close,
           kind.retractions);
+    codec.numbered(field<1, 36>(kind.bids_on_steps));
     codec.require(kind.format < Format::dutch, "a kind of lot has an unknown format");
 }
 
@@ -165,7 +169,8 @@ void fields(Is<AuctionRules> auto& rules, auto& codec) {
           rules.dutch, rules.retractions);
     codec.numbered(field<1, 19>(rules.new_leaders_extend),  //
                    field<2, 21>(rules.is_live),             //
-                   field<3, 21>(rules.units));
+                   field<3, 21>(rules.units),               //
+                   field<4, 36>(rules.bids_on_steps));
     codec.require(rules.units >= 0 && rules.units <= limits::max_lot_units,
                   "the units of a lot are out of range");
     codec.require(rules.format <= Format::dutch && rules.buy_now_policy <= BuyNowPolicy::always,

@@ -44,7 +44,8 @@ namespace gavel::auction {
 // 36: time that is given back after an outage; steps of the clock that move no lot; lots that
 //     follow their sale's schedule; the confirmation of a superseded server; merged settings; the
 //     highest price that a buyer accepts; lots that are sold again; limits that belong to a sale;
-//     refunds that await a decision; payouts that need `advance`; totals that a sale shows
+//     refunds that await a decision; payouts that need `advance`; totals that a sale shows;
+//     bids that must lie on the steps
 inline constexpr std::uint8_t format_version = 36;
 
 // Before this version, records and snapshots were numbered separately: records by the version of

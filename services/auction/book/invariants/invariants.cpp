@@ -8,6 +8,7 @@
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/invariants/card_invariants.h"
 #include "services/auction/book/invariants/live_invariants.h"
+#include "services/auction/rules/steps.h"
 
 namespace gavel::auction {
 namespace {
@@ -50,11 +51,20 @@ std::vector<Sale> sales_to_compare(const AuctionBook& book, const Action& action
     return copies;
 }
 
+// Only an auctioneer, a purchase or an award can lead to a price between the steps.
+void check_steps(const Auction& lot) {
+    const AuctionRules& rules = lot.rules_or_plain();
+    if (!rules.bids_on_steps || rules.is_live || is_over(lot.status) || lot.bids.empty()) return;
+    [[maybe_unused]] const Steps steps(rules, lot.starting_bid);
+    assert(steps.has(lot.current_bid().units) && steps.has(lot.rule_state->maximum.units));
+}
+
 void check_invariants(const AuctionBook& book, const Applied& applied) {
     std::set<SaleId> ids{applied.outcome.sale_id};
     for (const BookEvent& event : applied.events) {
         const Auction& lot = *book.find(event.auction_id);
         ids.insert(lot.sale_id());
+        check_steps(lot);
         // The links between a lot and the one that sells it again go both ways.
         [[maybe_unused]] const Auction* const old = book.find(lot.relists);
         assert(old == nullptr || std::ranges::count(old->settlement->relisted_as, lot.id) == 1);

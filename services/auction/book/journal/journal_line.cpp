@@ -113,6 +113,7 @@ void write_rules(JSONMembers& members, const RuleState& state) {
     if (rules.increments.kind != Increments::Kind::none) {
         write_increments(members.begin("increments"), rules.increments);
     }
+    if (rules.bids_on_steps) members.flag("bids_on_steps", true);
     if (rules.proxy) members.flag("proxy", true);
     if (rules.buy_now_price) {
         members.money("buy_now_price", *rules.buy_now_price);
@@ -325,6 +326,7 @@ class ActionMembers {
         } else if (edit.increments) {
             write_increments(members_.begin("increments"), *edit.increments);
         }
+        if (edit.bids_on_steps) members_.flag("bids_on_steps", *edit.bids_on_steps);
         if (edit.buy_now_price) money_or_null("buy_now_price", *edit.buy_now_price);
         if (edit.buy_now_policy) members_.text("buy_now_policy", to_string(*edit.buy_now_policy));
         if (const auto& value = edit.value) {

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "services/auction/rules/steps.h"
 #include "services/contract/names.h"
 
 namespace gavel::auction {
@@ -235,7 +236,8 @@ std::vector<LiveBid> Hammer::compete(LiveState& state, const LiveMove& offer) co
 bool Hammer::lift(LiveState& state) const {
     const std::int64_t reserve = rules_.reserve.value_or(Money()).units;
     if (!state.takes_bids() || state.maximum < reserve || state.price >= reserve) return false;
-    set_price(state, reserve, BidSource::absentee);
+    const std::int64_t step = Steps(rules_, {starting_bid_}).for_reserve();
+    set_price(state, std::min(step, state.maximum), BidSource::absentee);
     return true;
 }
 
