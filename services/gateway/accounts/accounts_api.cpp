@@ -185,7 +185,7 @@ Task<Response> AccountsAPI::create_accounts(JSONRequest request) {
     body["count"] = count;
     body["role"] = object.value("role", json(to_string(Role::bidder)));
     body["lifetime_s"] = read_lifetime(request, parts_.host.wall_clock_us(),
-                                       limits::max_link_seconds, limits::max_link_seconds);
+                                       limits::max_link_seconds, limits::max_token_seconds);
     for (std::size_t i = 0; i < secrets.size(); ++i) {
         secrets[i] = secret_for(parts_.host, request, i);
         body["links"].push_back(sha256_text(secrets[i]));

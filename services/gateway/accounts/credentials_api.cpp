@@ -76,10 +76,12 @@ Task<json> CredentialsAPI::read_credentials(JSONRequest request, std::string que
 Task<Response> CredentialsAPI::create_link(const JSONRequest& request) {
     const json& object = request.object();
     const std::int64_t now_us = parts_.host.wall_clock_us();
-    const std::int64_t lifetime_s =
-        read_lifetime(request, now_us, limits::link_seconds, limits::max_link_seconds);
     json credential = members(object, {"account", "role", "limit", "uses", "sale_id"});
     const bool creates_accounts = credential.value("account", json()).is_null();
+    // A sign-in slip must last until its sale, which may be months away.
+    const std::int64_t lifetime_s =
+        read_lifetime(request, now_us, limits::link_seconds,
+                      creates_accounts ? limits::max_link_seconds : limits::max_token_seconds);
     if (!creates_accounts && credential.size() > 1) {
         throw invalid_field(
             "account",

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import signal
+import time
 from typing import Any, Callable, Mapping
 
 from harness.accounts import (ACCOUNTS, cards, change, internal_ports, people, public_ports,
@@ -260,6 +261,27 @@ class WholeLinks(AccountsTest):
                 check = {"link": link, "with_name": True}
                 checked = self.gavel.call("POST", "/api/sign_in/check", check)
                 self.assertEqual(checked.json["role"], role)
+
+    def test_only_the_slip_of_a_bidder_lasts_longer_than_30_days(self):
+        def days_left() -> int:
+            links = self.gavel.call("GET", "/api/links", None, OPERATOR).json["links"]
+            return round(max(link["expires_at"] - time.time() for link in links) / 86_400)
+
+        self.gavel = self.platform(environment=ACCOUNTS)
+        [ann], [clerk] = people(self.gavel, 1), people(self.gavel, 1, "clerk")
+        for path, body, days, status in (
+                ("/api/links", {"account": ann.number}, 367, 400),
+                ("/api/links", {"account": clerk.number}, 31, 400), ("/api/links", {}, 31, 400),
+                ("/api/accounts", {"count": 1, "role": "clerk"}, 31, 400),
+                ("/api/links", {"account": ann.number}, 300, 201),
+                ("/api/accounts", {"count": 1}, 100, 201)):
+            body = {**body, "expires_at": time.time() + days * 86_400}
+            answer = self.gavel.call("POST", path, body, OPERATOR)
+            self.assertEqual((answer.status, answer.json.get("param")),
+                             (status, "expires_at" if status == 400 else None), body)
+        self.assertEqual(days_left(), 300)
+        change(self.gavel, ann, role="clerk")
+        self.assertEqual(days_left(), 100)
 
 
 class OrderlyStop(AccountsTest):

@@ -61,8 +61,21 @@ std::int64_t read_count(const json& object, const char* name, std::int64_t most,
     throw field->refusal(field->name + " must be from 1 to " + std::to_string(most));
 }
 
-std::int64_t read_lifetime_us(const json& object, std::int64_t most_seconds) {
-    return read_count(object, "lifetime_s", most_seconds, most_seconds) * us_in_second;
+// Only a link that `is_printed`, a sign-in slip or a recovery code, may last as long as a token.
+std::int64_t read_link_lifetime_us(const json& object, bool is_printed) {
+    const std::int64_t seconds =
+        read_count(object, "lifetime_s", limits::max_token_seconds, limits::max_link_seconds);
+    if (!is_printed && seconds > limits::max_link_seconds) {
+        throw invalid_field("expires_at",
+                            "expires_at must be at most 30 days from now, unless the link is for "
+                            "a bidder's account");
+    }
+    return seconds * us_in_second;
+}
+
+std::int64_t read_token_lifetime_us(const json& object) {
+    return read_count(object, "lifetime_s", limits::max_token_seconds, limits::max_token_seconds) *
+           us_in_second;
 }
 
 // Unlike Field::named(), this has the same error for a value that is not a text.
@@ -473,7 +486,7 @@ class AccountsHandler : public JSONRequestHandler {
             throw bad_request("links must have one link for each account");
         }
         create.paddles = read_paddles(object, create.count);
-        create.lifetime_us = read_lifetime_us(object, limits::max_link_seconds);
+        create.lifetime_us = read_link_lifetime_us(object, create.rights.role == Role::bidder);
         const auto render = [this, count = create.count](const Outcome& outcome) {
             return object_response(201, [&](JSONObject& out) {
                 add_accounts(out, numbers_from(outcome.account, count));
@@ -632,9 +645,12 @@ class AccountsHandler : public JSONRequestHandler {
             add.rights = read_rights(object, house_, add.uses > 1);
         }
         const bool is_recovery = caller.role == Role::manager && add.account == caller.number &&
-                                 add.account != house_account && object.contains("lifetime_s");
-        add.lifetime_us = read_lifetime_us(
-            object, is_link && !is_recovery ? limits::max_link_seconds : limits::max_token_seconds);
+                                 add.account != house_account;
+        const Account* const account = accounts().find(add.account);
+        const bool is_slip = account != nullptr && account->rights.role == Role::bidder &&
+                             add.account != caller.number;
+        add.lifetime_us = is_link ? read_link_lifetime_us(object, is_recovery || is_slip)
+                                  : read_token_lifetime_us(object);
         add.replaces_links = is_link && add.account != house_account &&
                              object.value("replaces_links", json()) == true;
         add.is_for_bidding =

@@ -113,14 +113,21 @@ Outcome AccountTable::apply(const SetAccount& change, const Context& context) {
         if (context.rules_version >= Command::rules_of_0_8 && is_staff(account.rights.role)) {
             account.was_staff = !is_staff(*change.role);
         }
+        // A bidder's sign-in slip can last a year, which is too long for any other role.
+        const bool shortens_links = context.rules_version >= Command::rules_of_0_8 &&
+                                    account.rights.role == Role::bidder &&
+                                    *change.role != Role::bidder;
         account.rights.role = *change.role;
-        // No cookie lives longer than one of the new role.
-        const std::int64_t latest_us = context.now_us + cookie_lifetime_us(*change.role);
         for (const CredentialId id : account.credentials) {
             Credential& credential = credentials_.at(id);
-            if (credential.kind != CredentialKind::cookie) continue;
+            const bool is_cookie = credential.kind == CredentialKind::cookie;
+            if (!is_cookie && !(shortens_links && credential.kind == CredentialKind::link))
+                continue;
+            // No cookie lives longer than one of the new role.
+            const std::int64_t most_us =
+                is_cookie ? cookie_lifetime_us(*change.role) : limits::max_link_seconds * 1'000'000;
             by_expiry_.erase({credential.expires_us, id});
-            credential.expires_us = std::min(credential.expires_us, latest_us);
+            credential.expires_us = std::min(credential.expires_us, context.now_us + most_us);
             by_expiry_.emplace(credential.expires_us, id);
         }
     }
