@@ -211,6 +211,16 @@ class Limits(PublicTest):
         self.gavel.restart()
         self.assertEqual(self.ask("GET", sale, headers={})["sale"]["screen"], choice)
 
+    def test_the_close_takes_an_item_off_the_screen_until_the_desk_chooses_it_again(self):
+        sale, item = f"/sales/{self.gala}", self.item().rpartition("/")[2]
+        choice = {"show": "item", "item": item}
+        self.ask("PUT", sale + "/screen", choice)
+        self.ask("POST", sale + "/close", {})
+        self.assertEqual(self.ask("GET", sale)["sale"]["screen"], {"show": "auto"})
+        self.ask("PUT", sale + "/screen", choice)
+        self.gavel.restart()
+        self.assertEqual(self.ask("GET", sale)["sale"]["screen"], choice)
+
 
 class Tickets(PublicTest):
     def tickets(self):

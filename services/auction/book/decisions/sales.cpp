@@ -241,6 +241,11 @@ void AuctionBook::steer(Sale& sale, SaleStep step, const Command& command) {
     sale.state = state_after(step);
     sale.paused_us = step == SaleStep::pause ? time_us_ : 0;
     if (sale.state == SaleState::closed) sale.accepted.clear();
+    // An appeal that the desk has left on the projectors must not hide the thanks.
+    if (sale.state == SaleState::closed && sale.details.screen.show == ScreenChoice::Show::item &&
+        rules_version_ >= Command::rules_of_0_8) {
+        sale.details.screen = {};
+    }
     const std::string by = command.caller.value_or("");
     std::size_t ends_before = 0;
     events_.reserve(events_.size() + sale.lots.size());
