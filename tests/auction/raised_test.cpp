@@ -38,7 +38,7 @@ TEST_CASE("raised: premium, tax and postage are not in it, and a discount is div
     g.book_seats(1);
     g.done({.action = AddInvoiceLine{g.id, "#1", LineKind::shipping, money(100)}});
     CHECK(raised_text(g) == "500, 200, 100");
-    g.done(g.discount(100));
+    g.done(g.discount(104));  // a tenth of the total
     CHECK(raised_text(g) == "450, 180, 90");
 }
 

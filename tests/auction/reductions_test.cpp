@@ -93,13 +93,37 @@ TEST_CASE("reductions: a discount on a lot has its rate, shrinks with its price 
     CHECK(g.party().free_lines.size() == 1);
 }
 
+TEST_CASE("reductions: one refund returns the price of a lot, and then its premium") {
+    GalaBook g(format_version, 0, house_fees());
+    const AuctionId lot = g.sell_lot(500, 0);
+    g.done(g.payment(620));
+    ReducedLine line{ReducedLine::Of::hammer, lot};
+    CHECK(g.code(g.refund(620, line)) == OutcomeCode::above_line);
+    line.reaches_premium = true;
+    CHECK(g.code(g.refund(621, line)) == OutcomeCode::above_line);
+    g.done(g.refund(560, line));
+    CHECK(g.pounds(position_of(g.sale_at(g.id), g.party()).tax()) == 10);
+    g.done(g.refund(60, line));
+    CHECK(g.pounds(position_of(g.sale_at(g.id), g.party()).total()) == 0);
+    CHECK(g.balance() == 0);
+    check_snapshot(g.book);
+}
+
 TEST_CASE("reductions: a discount for the whole bill is divided among the tax rates") {
-    GalaBook g(format_version, 7'000, {.premium = {}, .hammer_tax = 20'000, .commission = {}});
+    GalaBook g(35, 7'000, {.premium = {}, .hammer_tax = 20'000, .commission = {}});
     g.sell_lot(600, 0);
     g.book_seats(2);
     g.give(200);
-    CHECK(g.code(g.discount(1'001)) == OutcomeCode::above_total);
-    g.done(g.discount(500));
+    SUBCASE("its amount includes the tax") {
+        g.rules_version = format_version;
+        CHECK(g.code(g.discount(1'135)) == OutcomeCode::above_total);
+        g.done(g.discount(567));
+    }
+    SUBCASE("in the logs of release 0.7 its amount is without tax") {
+        CHECK(g.code(g.discount(1'001)) == OutcomeCode::above_total);
+        g.done(g.discount(500));
+    }
+    CHECK(g.balance() == 567);
     const Charges position = position_of(g.sale_at(g.id), g.party());
     CHECK(g.pounds(position.taxes.at(20'000).tax) == 60);
     CHECK(g.pounds(position.taxes.at(7'000).tax) == 7);
@@ -110,7 +134,7 @@ TEST_CASE("reductions: a discount for the whole bill makes no tax negative") {
     GalaBook g(format_version, 20'000);
     const ReducedLine seats = g.book_seats(2);
     g.give(200);
-    g.done(g.discount(100));
+    g.done(g.discount(110));
     std::int64_t total = 100;
     SUBCASE("the taxed order is voided") {
         g.done({.action = VoidOrder{g.id, "", GalaBook::seat, 1}});

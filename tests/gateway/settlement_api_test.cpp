@@ -52,7 +52,7 @@ TEST_CASE("the table has the lots of all pages, and no cell is a formula") {
     settlement.auctions.answer(
         200, page("#7",
                   R"({"auction_id":"1","name":"=A1","price":60.5,"currency":"EUR",)"
-                  R"("lot_number":"7A","settlement":{"paid_at":1700000000.5}})",
+                  R"("reduction":10.5,"lot_number":"7A","settlement":{"paid_at":1700000000.5}})",
                   "\"1\""));
     settlement.names.answer(200, R"({"names":{"7":"Ann \"the\" Hat"},"emails":{"7":"-a@b.org"}})");
     CHECK(settlement.auctions.waiting() == 0);  // bids pass between two pages
@@ -64,9 +64,9 @@ TEST_CASE("the table has the lots of all pages, and no cell is a formula") {
     CHECK(answer->headers.find("Content-Type") == "text/csv; charset=utf-8");
     CHECK(answer->body ==
           "\xef\xbb\xbflot,title,winner,name,amount,currency,paid,collected,lot_number,email,"
-          "paddle\r\n"
-          "1,'=A1,#7,\"Ann \"\"the\"\" Hat\",60.5,EUR,2023-11-14 22:13:20,,7A,'-a@b.org,7\r\n"
-          "2,\"Lamp;'=1+1\n'-2, old\",bob,,,,,,,,\r\n");
+          "paddle,reduction\r\n"
+          "1,'=A1,#7,\"Ann \"\"the\"\" Hat\",60.5,EUR,2023-11-14 22:13:20,,7A,'-a@b.org,7,10.5\r\n"
+          "2,\"Lamp;'=1+1\n'-2, old\",bob,,,,,,,,,\r\n");
 }
 
 TEST_CASE("without a mail server the answer does not say that people were reminded") {

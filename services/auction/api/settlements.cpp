@@ -15,6 +15,7 @@
 #include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/lot_shares.h"
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/raised.h"
 #include "services/auction/json/fees_json.h"
 #include "services/auction/json/public_auction.h"
 #include "services/contract/fields.h"
@@ -82,6 +83,7 @@ class Page {
         std::int64_t collected_us = 0;
         DeliveryState delivery = DeliveryState::none;
         bool has_undecided_refund = false;
+        Units reduction = 0;
         bool is_taken() const { return share.paid_us != 0 || collected_us != 0; }
     };
     std::optional<Invoiced> invoiced_in_sale(const Auction& auction) {
@@ -97,6 +99,9 @@ class Page {
             for (const auto& [id, share] : lot_shares(*sale, buyer)) {
                 invoiced_[id] = {share, sale->ledger.lots.at(id).collected_us, delivery,
                                  is_undecided};
+            }
+            for (const auto& [id, reduction] : reductions_of_lots(*sale, buyer)) {
+                invoiced_[id].reduction = reduction;
             }
         }
         return invoiced_[auction.id];
@@ -146,6 +151,9 @@ class Page {
         }
         if (invoiced) {
             append_units(members.begin("owed"), invoiced->share.owed, any_currency());
+            if (invoiced->reduction != 0) {
+                append_units(members.begin("reduction"), invoiced->reduction, any_currency());
+            }
             if (invoiced->share.part_paid > 0) {
                 append_units(members.begin("part_paid"), invoiced->share.part_paid, any_currency());
             }

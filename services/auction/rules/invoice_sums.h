@@ -77,6 +77,8 @@ struct ReducedLine {
     std::uint64_t id = 0;         // as in InvoiceLine
     std::int64_t quantity = 0;    // of an order's units, which return to the stock
     std::set<SeatId> seats = {};  // of those units; if a command has none, the book chooses them
+    // Of a refund for Of::hammer: the part that exceeds the lot's price reduces its premium.
+    bool reaches_premium = false;
 
     bool names_line() const { return of != Of::whole_bill; }
     bool operator==(const ReducedLine&) const = default;

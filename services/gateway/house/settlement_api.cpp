@@ -116,6 +116,11 @@ std::string digits_in(const json& object, const char* name) {
     return object.contains(name) ? json_text(object[name]) : "";
 }
 
+// "" when the object has none.
+std::string amount_in(const json& object, const char* name) {
+    return object.contains(name) ? format_decimal(read_money(object[name], name)) : "";
+}
+
 // The guest list of the lot's sale decides, then the account. The default is its number.
 std::string paddle_of_winner(const json& row, const json& lot) {
     if (lot.contains("paddle")) return text_member(lot, "paddle");
@@ -130,26 +135,26 @@ struct SettlementAPI::Table {
     // Spreadsheets need the byte order mark to recognise UTF-8.
     std::string text =
         "\xef\xbb\xbflot,title,winner,name,amount,currency,paid,collected,lot_number,email,"
-        "paddle\r\n";
+        "paddle,reduction\r\n";
     std::size_t lots = 0;
 
     void add(const json& row) {
         for (const json& lot : row.at("lots")) {
             const json settlement = lot.value("settlement", json::object());
-            const auto price = lot.find(lot.contains("amount") ? "amount" : "price");
             const std::string cells[] = {
                 lot.at("auction_id"),
                 lot.at("name"),
                 text_member(row, "bidder"),
                 text_member(row, "name"),
-                price == lot.end() ? "" : format_decimal(read_money(*price, "price")),
+                amount_in(lot, lot.contains("amount") ? "amount" : "price"),
                 text_member(lot, "currency"),
                 time_in(settlement, "paid_at"),
                 time_in(settlement, "collected_at"),
                 text_member(lot, "lot_number").empty() ? digits_in(lot, "lot")
                                                        : text_member(lot, "lot_number"),
                 text_member(row, "email"),
-                paddle_of_winner(row, lot)};
+                paddle_of_winner(row, lot),
+                amount_in(lot, "reduction")};
             for (const auto& one : cells) (text += cell(one)) += ',';
             text.pop_back();
             text += "\r\n";

@@ -318,7 +318,7 @@ class Desk(OneHouseTest):
         table = self.gavel.call("GET", f"/api{query}&format=csv", None, OPERATOR).body
         head, *rows = csv.reader(table.decode("utf-8-sig").splitlines())
         self.assertEqual(head, ["lot", "title", "winner", "name", "amount", "currency", "paid",
-                                "collected", "lot_number", "email", "paddle"])
+                                "collected", "lot_number", "email", "paddle", "reduction"])
         self.assertEqual([(row[0], bool(row[6]), *row[8:10]) for row in rows],
                          [(lamp, True, "7", "ann@example.org"),
                           (vase, False, "12A", "ann@example.org")])

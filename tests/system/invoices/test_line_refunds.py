@@ -4,7 +4,9 @@ refunds and payouts need, and the report."""
 
 from __future__ import annotations
 
-from harness.accounts import ACCOUNTS, people
+import csv
+
+from harness.accounts import ACCOUNTS, OPERATOR, people
 from harness.invoices import ItemsTest, invoice_path, statement_path
 from harness.program import main
 
@@ -52,10 +54,46 @@ class LineRefunds(ItemsTest):
     def test_a_discount_without_a_rate_lowers_the_tax_of_each_rate(self) -> None:
         self.sold(self.gala, self.ann, 300)
         self.order(self.item(price=100, tax_percent=7), self.ann)
-        taxes = self.discount(amount=100)["invoice"]["taxes"]
+        taxes = self.discount(amount=116.75)["invoice"]["taxes"]
         self.assertEqual(taxes, [{"percent": 7, "net": 75, "tax": 5.25},
                                  {"percent": 20, "net": 225, "tax": 45}])
         self.assertEqual(self.discount(amount=1, tax_percent=0)["invoice"]["tax"], 50.25)
+
+    def sell_with_premium(self) -> str:
+        """Sells a lot that costs 167.85 in a new sale, and returns its id."""
+        self.gala = self.sale(fees={"premium": [{"percent": 10}], "premium_tax_percent": 19})
+        self.anns = invoice_path(self.gala, self.ann)
+        return self.sold(self.gala, self.ann, 150)
+
+    def test_a_discount_on_the_whole_bill_lowers_the_total_by_its_amount(self) -> None:
+        self.sell_with_premium()
+        for amount, total in (10, 157.85), (0.01, 157.84), (33.33, 124.51), (124.51, 0):
+            self.assert_has(self.discount(amount=amount)["invoice"], total=total)
+        self.assert_has(self.discount(409, amount=0.01), code="above_total")
+
+    def test_one_refund_returns_a_lot_with_its_premium_and_tax(self) -> None:
+        lot = self.sell_with_premium()
+        before = self.pay(self.anns, 167.85)
+        self.assertEqual([line["cost"] for line in before["lines"]], [167.85, 17.85])
+        self.assert_has(self.refund(self.anns, 167.86, 409, auction_id=lot), code="above_line")
+        self.assert_has(self.refund(self.anns, 150.01, 409, auction_id=lot, premium=False),
+                        code="above_line")
+        refunded = self.refund(self.anns, 167.85, auction_id=lot)["invoice"]
+        self.assert_has(refunded, total=0, tax=0, balance=0)
+        self.assert_has(refunded["lines"][0], cost=0)
+        self.gavel.restart()
+        self.ask("POST", f"/sales/{self.gala}/payments/{refunded['payments'][-1]['id']}/undo", {})
+        self.assert_has(self.invoice(self.anns), lines=before["lines"], balance=0)
+
+    def test_the_lists_of_lots_show_refunds_and_discounts(self) -> None:
+        refunded, discounted, _ = (self.sold(self.gala, self.ann, 100) for _ in range(3))
+        self.discount(auction_id=discounted, amount=25)
+        self.pay(self.anns, 330)
+        self.refund(self.anns, 120, auction_id=refunded)
+        self.assertEqual([lot.get("reduction") for lot in self.report()["lots"]], [100, 25, None])
+        table = self.gavel.call("GET", "/api/settlement?format=csv", None, OPERATOR).text
+        self.assertEqual([row["reduction"] for row in csv.DictReader(table.splitlines())],
+                         ["100.0", "25.0", ""])
 
     def test_slips_are_refused_and_change_nothing(self) -> None:
         lot = self.sold(self.gala, self.ann, 50)
@@ -108,7 +146,7 @@ class LineRefunds(ItemsTest):
         self.assert_has(decide(reduce_price=True)["invoice"], balance=240, undecided_refund=None)
         self.assert_has(decide(409, reduce_price=True), code="no_undecided_refund")
         self.refund(self.anns, 12, provider_id="second")
-        self.assert_has(self.discount(amount=10)["invoice"], balance=240, undecided_refund=None)
+        self.assert_has(self.discount(amount=12)["invoice"], balance=240, undecided_refund=None)
         self.refund(self.anns, 30, provider_id="third")
         self.assert_has(decide(reduce_price=False)["invoice"], balance=270, undecided_refund=None)
         self.assertEqual(work(), {"unpaid": 270})

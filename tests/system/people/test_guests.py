@@ -36,7 +36,7 @@ class Guests(GalaTest):
                          "104")
         self.assertIsNone(self.invoice(invoice_path(later, self.ann))["paddle"])
         table = self.gavel.call("GET", "/api/settlement?format=csv", None, OPERATOR).text
-        self.assertEqual([line.split(",")[-1] for line in table.splitlines()],
+        self.assertEqual([line.split(",")[10] for line in table.splitlines()],
                          ["paddle", "104", ""])
 
     def test_a_change_takes_effect_whole_or_not_at_all(self):

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <set>
 
@@ -232,6 +233,7 @@ void add_sold_lots(SaleObject& out, const Sale& sale, const InvoiceContext& cont
         if (lot.price_units != 0) sold.insert(id);
     }
     const auto key_of = [](AuctionId id) { return list_key(0, id); };
+    std::map<PartyId, std::map<AuctionId, Units>> reductions;  // by buyer
     out.list("lots", page.select(in_catalogue_order(sale, sold), key_of),
              [&](SaleObject& row, AuctionId id) {
                  const LedgerLot& lot = sale.ledger.lots.at(id);
@@ -240,6 +242,9 @@ void add_sold_lots(SaleObject& out, const Sale& sale, const InvoiceContext& cont
                                              sale.details.currency.smallest_units()));
                  const Party& buyer = sale.ledger.party(lot.buyer);
                  const Party& consignor = sale.ledger.party(lot.consignor);
+                 const auto [of_buyer, is_new] = reductions.try_emplace(lot.buyer);
+                 if (is_new) of_buyer->second = reductions_of_lots(sale, buyer);
+                 if (of_buyer->second.contains(id)) row.units("reduction", of_buyer->second.at(id));
                  row.text("buyer", buyer.bidder);
                  row.text_or_null("buyer_name", present_name(buyer, context));
                  row.text_or_null("buyer_paddle", context.paddle_of(sale, buyer));
@@ -268,13 +273,15 @@ void append_invoice(std::string& out, const Sale& sale, const Party& buyer,
     }
     add_delivery(invoice, sale, buyer, context);
     if (detail == Detail::sums) return add_overview(invoice, sale, buyer, position, context);
-    invoice.lines(position, [&sale](SaleObject& line, const InvoiceLine& of) {
+    const auto add_lot = [&sale](SaleObject& line, const InvoiceLine& of) {
         const LedgerLot& lot = sale.ledger.lots.at(of.id);
         line.lot(of.id, lot.label);
         if (of.kind == LineKind::hammer && lot.collected_us != 0) {
             line.time("collected_at", lot.collected_us);
         }
-    });
+    };
+    invoice.lines(position, add_lot,
+                  costs_of_lines(buyer, position, sale.details.currency.smallest_units()));
     invoice.payments("payments", buyer, Side::buyer,
                      context.is_known() ? &context.book().billing().cards() : nullptr);
     if (context.is_known()) add_card_notes(invoice, sale, buyer, context);

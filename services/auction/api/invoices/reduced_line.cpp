@@ -47,6 +47,13 @@ ReducedLine read_reduced_line(const Fields& fields) {
             seat_ids};
 }
 
+ReducedLine read_refunded_line(const Fields& fields, bool has_rules_of_0_8) {
+    ReducedLine reduced = read_reduced_line(fields);
+    reduced.reaches_premium =
+        has_rules_of_0_8 && reduced.of == ReducedLine::Of::hammer && !fields.find("premium");
+    return reduced;
+}
+
 bool read_reduce_price(const Fields& fields, const ReducedLine& reduced) {
     const auto given = fields.find("reduce_price");
     if (!given) return reduced.names_line();

@@ -10,6 +10,7 @@
 #include "common/base/json_writer.h"
 #include "services/auction/api/invoices/reduced_line.h"
 #include "services/auction/book/sale/sale.h"
+#include "services/auction/book/sums/reductions.h"
 #include "services/auction/book/tables/account_table.h"
 #include "services/auction/book/tables/card_table.h"
 #include "services/auction/json/fees_json.h"
@@ -86,8 +87,8 @@ class SaleObject : public JSONObject {
         units("balance", total - paid);
     }
     // `of_lot(object, line)` adds the members of a line about a lot.
-    void lines(const Charges& charges, const auto& of_lot) {
-        list("lines", charges.lines, [&of_lot](SaleObject& out, const InvoiceLine& line) {
+    void lines(const Charges& charges, const auto& of_lot, const LineCosts& costs = {}) {
+        list("lines", charges.lines, [&](SaleObject& out, const InvoiceLine& line) {
             out.text("kind", line_kinds.at(static_cast<std::size_t>(line.kind)));
             if (is_of_lot(line.kind)) {
                 of_lot(out, line);
@@ -113,6 +114,8 @@ class SaleObject : public JSONObject {
             out.units("amount", line.units);
             if (line.included_tax) out.units("amount_with_tax", line.priced_units());
             out.percent("tax_percent", line.tax);
+            const auto cost = costs.find({line.kind, line.id});
+            if (cost != costs.end()) out.units("cost", cost->second);
         });
         taxes(charges.taxes);
     }

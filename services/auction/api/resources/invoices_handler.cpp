@@ -655,7 +655,8 @@ class InvoicesHandler : public JSONRequestHandler {
             }
             (IsPayout ? payment.is_advance : payment.reduces_price) = true;
         }
-        payment.reduces = read_reduced_line(fields);
+        payment.reduces =
+            read_refunded_line(fields, house_.rules_version() >= Command::rules_of_0_8);
         if (payment.reduces.names_line()) {
             if (payment.units > 0)
                 throw invalid_field(fields.find("line") ? "line" : "auction_id",

@@ -167,6 +167,86 @@ bool fit_to_saving(InvoiceLine& discount, std::int64_t gross, const Sale& sale,
     return gross <= most;
 }
 
+// As discounts_for_refund(), but only on the line that `reduced` names.
+Discounts discounts_on_line(const Sale& sale, const Party& buyer, std::int64_t gross,
+                            ReducedLine reduced) {
+    reduced.reaches_premium = false;
+    Discounts discounts = discount_in_full(sale, buyer, reduced);
+    if (discounts.lines.empty()) return discounts;
+    InvoiceLine& line = discounts.lines.front();
+    if (line.included_tax) {
+        const bool fits = fit_to_saving(line, gross, sale, buyer);
+        if (!fits && discounts.code == OutcomeCode::accepted)
+            discounts.code = OutcomeCode::above_line;
+        std::erase_if(discounts.lines, has_no_effect);
+        return discounts;
+    }
+    const std::int64_t step = sale.details.currency.smallest_units();
+    const Percent rate = buyer.is_exempt ? 0 : line.tax;
+    const Charges position = position_of(sale, buyer);
+    const LinesAtRate taxed = position.at_rate(rate);
+    // A discount for the whole bill may have lowered the line's tax already.
+    const Units most =
+        rate == 0 ? -line.units : std::clamp<Units>(position.taxes.at(rate).net, 0, -line.units);
+    line.units = -static_cast<std::int64_t>(largest_discount(taxed, most, gross, step));
+    // Tax is rounded once for the whole bill, so one minor unit of the refund may be left over. It
+    // becomes a separate discount without tax.
+    const Units rest = gross - saved_by(-line.units, taxed, step);
+    const bool is_from_rounding = rest == step && rate != 0 && line.units != 0;
+    std::erase_if(discounts.lines, has_no_effect);
+    if (is_from_rounding) {
+        discounts.lines.push_back({LineKind::discount, 0, -step});
+    } else if (rest != 0 && discounts.code == OutcomeCode::accepted) {
+        discounts.code = OutcomeCode::above_line;
+    }
+    return discounts;
+}
+
+// Discounts that lower the total by exactly `gross`. REQUIRES: it is at most the total
+Discounts discounts_on_bill(const Sale& sale, const Party& buyer, Units gross) {
+    const ReducedLine only = sale.ledger.issues_receipts ? only_line_of(buyer) : ReducedLine();
+    if (only.names_line() && gross > 0) {
+        Discounts of_line = discounts_on_line(sale, buyer, static_cast<std::int64_t>(gross), only);
+        if (of_line.code == OutcomeCode::accepted) return of_line;
+    }
+    return {.lines = discounts_for(position_of(sale, buyer), gross,
+                                   sale.details.currency.smallest_units())};
+}
+
+// Has only the members that position_of() reads.
+Party with_discounts(const Party& buyer, const Discounts& discounts) {
+    Party after{.bidder = buyer.bidder,
+                .bought = buyer.bought,
+                .free_lines = buyer.free_lines,
+                .is_exempt = buyer.is_exempt};
+    after.free_lines.insert(after.free_lines.end(), discounts.lines.begin(), discounts.lines.end());
+    return after;
+}
+
+// What the discounts take off the buyer's total.
+std::int64_t saving_of(const Sale& sale, const Party& buyer, const Discounts& discounts) {
+    return static_cast<std::int64_t>(position_of(sale, buyer).total() -
+                                     position_of(sale, with_discounts(buyer, discounts)).total());
+}
+
+// The discounts for `gross` of a pending refund, after the price of its lot has fallen. One on the
+// premium may exceed the new premium, because the fall of the premium has yet to absorb it.
+std::vector<InvoiceLine> discounts_after_fall(const Sale& sale, const Party& buyer,
+                                              std::int64_t gross, const ReducedLine& reduced) {
+    Discounts discounts = discounts_on_line(sale, buyer, gross, reduced);
+    if (!reduced.reaches_premium || discounts.code != OutcomeCode::above_line) {
+        return discounts.lines;
+    }
+    const std::int64_t rest = gross - saving_of(sale, buyer, discounts);
+    for (InvoiceLine line :
+         discount_in_full(sale, buyer, {ReducedLine::Of::premium, reduced.id}).lines) {
+        const Percent rate = buyer.is_exempt ? 0 : line.tax;
+        line.units = tax_in(rest, rate, sale.details.currency.smallest_units()) - rest;
+        discounts.lines.push_back(std::move(line));
+    }
+    return discounts.lines;
+}
+
 // `fall` is a line of a lot, whose units are the amount by which it has fallen. Returns the part of
 // that amount which no discount had anticipated.
 std::int64_t absorb_given(Party& buyer, InvoiceLine fall) {
@@ -204,9 +284,8 @@ void absorb_pending(const Sale& sale, Party& buyer, InvoiceLine fall, CardTable&
         }
         gross -= refund.units;
         if (gross < 0) {
-            const Discounts rest = discounts_for_refund(
-                sale, buyer, static_cast<std::int64_t>(-gross), refund.reduces);
-            for (const InvoiceLine& line : rest.lines) {
+            for (const InvoiceLine& line : discounts_after_fall(
+                     sale, buyer, static_cast<std::int64_t>(-gross), refund.reduces)) {
                 buyer.free_lines.emplace_back(line).id = ++buyer.last_free_line;
             }
         }
@@ -217,10 +296,15 @@ void absorb_pending(const Sale& sale, Party& buyer, InvoiceLine fall, CardTable&
 
 }  // namespace
 
-Discounts discounts_for_line(const Sale& sale, const Party& buyer, const AddInvoiceLine& add) {
+Discounts discounts_for_line(const Sale& sale, const Party& buyer, const AddInvoiceLine& add,
+                             bool includes_tax) {
     const ReducedLine reduced = add.has_no_rate ? only_line_of(buyer) : add.reduces;
     Discounts discounts;
-    if (reduced.names_line()) {
+    // An exempt buyer pays no tax, and her discounts keep the rates of her lines.
+    if (add.has_no_rate && includes_tax && !buyer.is_exempt) {
+        if (add.amount.units > position_of(sale, buyer).total()) return {OutcomeCode::above_total};
+        discounts = discounts_on_bill(sale, buyer, add.amount.units);
+    } else if (reduced.names_line()) {
         discounts = discount_in_full(sale, buyer, reduced);
         if (discounts.code != OutcomeCode::accepted) return discounts;
         InvoiceLine& line = discounts.lines.front();
@@ -240,17 +324,13 @@ Discounts discounts_for_line(const Sale& sale, const Party& buyer, const AddInvo
     } else {
         discounts.lines.push_back({LineKind::discount, 0, -add.amount.units, add.tax});
     }
-    Party after{.bidder = buyer.bidder,
-                .bought = buyer.bought,
-                .free_lines = buyer.free_lines,
-                .is_exempt = buyer.is_exempt};
     for (InvoiceLine& line : discounts.lines) {
         if (!add.text.empty() || !add.reduces.names_line()) line.text = add.text;
-        after.free_lines.push_back(line);
     }
     // A discount on one line is allowed even if the total becomes negative, because the discounts
     // on the whole bill are reduced afterwards.
-    if (!add.reduces.names_line() && position_of(sale, after).total() < 0) {
+    if (!add.reduces.names_line() &&
+        position_of(sale, with_discounts(buyer, discounts)).total() < 0) {
         return {OutcomeCode::above_total};
     }
     return discounts;
@@ -258,34 +338,14 @@ Discounts discounts_for_line(const Sale& sale, const Party& buyer, const AddInvo
 
 Discounts discounts_for_refund(const Sale& sale, const Party& buyer, std::int64_t gross,
                                const ReducedLine& reduced) {
-    Discounts discounts = discount_in_full(sale, buyer, reduced);
-    if (discounts.lines.empty()) return discounts;
-    InvoiceLine& line = discounts.lines.front();
-    if (line.included_tax) {
-        const bool fits = fit_to_saving(line, gross, sale, buyer);
-        if (!fits && discounts.code == OutcomeCode::accepted)
-            discounts.code = OutcomeCode::above_line;
-        std::erase_if(discounts.lines, has_no_effect);
-        return discounts;
-    }
-    const std::int64_t step = sale.details.currency.smallest_units();
-    const Percent rate = buyer.is_exempt ? 0 : line.tax;
-    const Charges position = position_of(sale, buyer);
-    const LinesAtRate taxed = position.at_rate(rate);
-    // A discount for the whole bill may have lowered the line's tax already.
-    const Units most =
-        rate == 0 ? -line.units : std::clamp<Units>(position.taxes.at(rate).net, 0, -line.units);
-    line.units = -static_cast<std::int64_t>(largest_discount(taxed, most, gross, step));
-    // Tax is rounded once for the whole bill, so one minor unit of the refund may be left over. It
-    // becomes a separate discount without tax.
-    const Units rest = gross - saved_by(-line.units, taxed, step);
-    const bool is_from_rounding = rest == step && rate != 0 && line.units != 0;
-    std::erase_if(discounts.lines, has_no_effect);
-    if (is_from_rounding) {
-        discounts.lines.push_back({LineKind::discount, 0, -step});
-    } else if (rest != 0 && discounts.code == OutcomeCode::accepted) {
-        discounts.code = OutcomeCode::above_line;
-    }
+    Discounts discounts = discounts_on_line(sale, buyer, gross, reduced);
+    if (!reduced.reaches_premium || discounts.code != OutcomeCode::above_line) return discounts;
+    const Discounts of_premium = discounts_on_line(sale, with_discounts(buyer, discounts),
+                                                   gross - saving_of(sale, buyer, discounts),
+                                                   {ReducedLine::Of::premium, reduced.id});
+    if (of_premium.code == OutcomeCode::no_such_line) return discounts;
+    discounts.code = of_premium.code;
+    discounts.lines.insert(discounts.lines.end(), of_premium.lines.begin(), of_premium.lines.end());
     return discounts;
 }
 
@@ -295,16 +355,9 @@ Discounts discounts_for_payment(const Sale& sale, const Party& buyer,
     if (payment.reduces.names_line()) {
         return discounts_for_refund(sale, buyer, -payment.units, payment.reduces);
     }
-    const Charges position = position_of(sale, buyer);
     const Units beyond_credit = -payment.units + std::min<Units>(balance_of(sale, buyer), 0);
-    const Units gross = std::min(beyond_credit, position.total());
-    const ReducedLine only = sale.ledger.issues_receipts ? only_line_of(buyer) : ReducedLine();
-    if (only.names_line() && gross > 0) {
-        Discounts of_line =
-            discounts_for_refund(sale, buyer, static_cast<std::int64_t>(gross), only);
-        if (of_line.code == OutcomeCode::accepted) return of_line;
-    }
-    return {.lines = discounts_for(position, gross, sale.details.currency.smallest_units())};
+    return discounts_on_bill(sale, buyer,
+                             std::min(beyond_credit, position_of(sale, buyer).total()));
 }
 
 Party with_pending_refunds(const Sale& sale, Party buyer, const CardTable& cards) {

@@ -23,8 +23,10 @@ struct Discounts {
 };
 
 // If the command gives neither a line nor a tax rate, the discount applies to the invoice's only
-// line. If there is no such line, it is divided among the tax rates.
-Discounts discounts_for_line(const Sale& sale, const Party& buyer, const AddInvoiceLine& add);
+// line. If there is no such line, it is divided among the tax rates. With `includes_tax`, which is
+// true from format 36 on, such a discount lowers the total by exactly its amount.
+Discounts discounts_for_line(const Sale& sale, const Party& buyer, const AddInvoiceLine& add,
+                             bool includes_tax);
 // They lower the total by `gross`, which is positive. REQUIRES: reduced.names_line()
 Discounts discounts_for_refund(const Sale& sale, const Party& buyer, std::int64_t gross,
                                const ReducedLine& reduced);

@@ -58,7 +58,10 @@ void mark_refunded_line(std::vector<LineMark>& marks, const Sale& sale, Party bu
     const Discounts due = discounts_for_refund(sale, buyer, refund.units, refund.reduces);
     buyer.free_lines.insert(buyer.free_lines.end(), due.lines.begin(), due.lines.end());
     const Charges position = position_of(sale, buyer);
-    if (const InvoiceLine* const line = find_reduced(position.lines, refund.reduces)) {
+    // If the lot's price was refunded before, the refund reduces only its premium.
+    const bool may_be_of_premium = refund.reduces.reaches_premium && !due.lines.empty();
+    const ReducedLine& reduced = may_be_of_premium ? due.lines.front().reduces : refund.reduces;
+    if (const InvoiceLine* const line = find_reduced(position.lines, reduced)) {
         marks.emplace_back(mark_of_line(sale, buyer, *line)).is_refunded = true;
     }
 }

@@ -72,7 +72,7 @@ void fields(Is<SeatMarks> auto& marks, auto& codec) {
 
 void fields(Is<ReducedLine> auto& reduced, auto& codec) {
     codec(reduced.of, reduced.id, reduced.quantity);
-    codec.numbered(field<1, 33>(reduced.seats));
+    codec.numbered(field<1, 33>(reduced.seats), field<2, 36>(reduced.reaches_premium));
     codec.require(reduced.of <= ReducedLine::Of::premium && reduced.quantity >= 0 &&
                       reduced.quantity <= limits::max_item_units,
                   "a discount names an unknown kind of line, or too many units");

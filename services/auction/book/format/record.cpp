@@ -851,9 +851,11 @@ std::uint64_t fingerprint_of(const Action& action) {
             as_sent.received_us = 0;
             as_sent.is_undecided = false;
             as_sent.is_live = false;
+            as_sent.reduces.reaches_premium = false;
             return fingerprint_of_known(as_sent);
         } else if constexpr (std::same_as<T, RefundCard>) {
             RefundCard as_sent = known;
+            as_sent.reduces.reaches_premium = false;
             as_sent.is_undecided = false;
             return fingerprint_of_known(as_sent);
         } else if constexpr (std::same_as<T, StartCheckout>) {

@@ -45,7 +45,9 @@ namespace gavel::auction {
 //     follow their sale's schedule; the confirmation of a superseded server; merged settings; the
 //     highest price that a buyer accepts; lots that are sold again; limits that belong to a sale;
 //     refunds that await a decision; payouts that need `advance`; totals that a sale shows;
-//     bids that must lie on the steps
+//     bids that must lie on the steps;
+//     refunds of a lot with its premium; discounts on the whole bill that include tax; a close
+//     that takes an item off the screen; slips that end sooner when a bidder gets another role
 inline constexpr std::uint8_t format_version = 36;
 
 // Before this version, records and snapshots were numbered separately: records by the version of

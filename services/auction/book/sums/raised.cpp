@@ -8,6 +8,10 @@
 namespace gavel::auction {
 namespace {
 
+bool has_discounts(const Party& buyer) {
+    return std::ranges::count(buyer.free_lines, LineKind::discount, &InvoiceLine::kind) != 0;
+}
+
 void add_raised_lines(Raised& raised, const std::vector<InvoiceLine>& lines) {
     for (const InvoiceLine& line : lines) {
         switch (line.kind) {
@@ -47,11 +51,22 @@ std::vector<InvoiceLine> discounted_lines(const Sale& sale, const Party& buyer) 
     return lines;
 }
 
+std::map<AuctionId, Units> reductions_of_lots(const Sale& sale, const Party& buyer) {
+    std::map<AuctionId, Units> reductions;
+    if (!has_discounts(buyer)) return reductions;
+    for (const InvoiceLine& line : discounted_lines(sale, buyer)) {
+        if (line.kind != LineKind::hammer) continue;
+        const Units reduction = sale.ledger.lots.at(line.id).price_units - line.units;
+        if (reduction != 0) reductions[line.id] = reduction;
+    }
+    return reductions;
+}
+
 // Pages read this every second, so a bill without discounts is not computed.
 Raised raised_in_ledger(const Sale& sale) {
     Raised raised{.gifts = waiting_pledges(sale)};
     for (const auto& [id, buyer] : sale.ledger.parties) {
-        if (std::ranges::count(buyer.free_lines, LineKind::discount, &InvoiceLine::kind) != 0) {
+        if (has_discounts(buyer)) {
             add_raised_lines(raised, discounted_lines(sale, buyer));
             continue;
         }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "services/auction/rules/discounts.h"
+
 namespace gavel::auction {
 
 bool is_named_by(const InvoiceLine& line, const ReducedLine& reduced) {
@@ -42,6 +44,39 @@ InvoiceLine after_reductions(const Party& buyer, InvoiceLine line) {
         if (line.included_tax) *line.included_tax += discount.included_tax.value_or(0);
     }
     return line;
+}
+
+// Tax is rounded once for each rate, so a line costs what its removal would save.
+LineCosts costs_of_lines(const Party& buyer, const Charges& position, std::int64_t step) {
+    std::map<Percent, LinesAtRate> rates;
+    for (const auto& [percent, sum] : position.taxes) rates[percent] = position.at_rate(percent);
+    // A discount on the whole bill may have taken a part of the line already.
+    const auto net_left = [&](const InvoiceLine& line, Units removed) {
+        const Units net = after_reductions(buyer, line).units;
+        if (line.tax == 0) return net;
+        return std::clamp<Units>(position.taxes.at(line.tax).net - removed, 0, net);
+    };
+    const auto cost_of = [&](const InvoiceLine& line, Units removed = 0) {
+        if (line.included_tax) {
+            const TaxSum& sum = position.taxes.at(line.tax);
+            return std::clamp<Units>(sum.net + sum.tax, 0,
+                                     after_reductions(buyer, line).priced_units());
+        }
+        LinesAtRate rest = rates.at(line.tax);
+        rest.net -= removed;
+        return saved_by(net_left(line, removed), rest, step);
+    };
+    LineCosts costs;
+    const InvoiceLine* price = nullptr;  // a premium follows the price of its lot
+    for (const InvoiceLine& line : position.lines) {
+        if (line.kind == LineKind::discount) continue;
+        costs[{line.kind, line.id}] = cost_of(line);
+        if (line.kind == LineKind::hammer) price = &line;
+        if (line.kind != LineKind::premium || price == nullptr) continue;
+        costs[{LineKind::hammer, line.id}] +=
+            cost_of(line, price->tax == line.tax ? net_left(*price, 0) : 0);
+    }
+    return costs;
 }
 
 std::string text_of_units(const Ledger& ledger, const InvoiceLine& line, std::int64_t quantity) {

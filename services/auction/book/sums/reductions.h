@@ -1,7 +1,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "services/auction/book/sale/ledger.h"
@@ -18,6 +20,10 @@ const InvoiceLine* find_reduced(const std::vector<InvoiceLine>& lines, const Red
 std::int64_t reduction_of(const Party& buyer, const InvoiceLine& line);
 // The line as these discounts have left it.
 InvoiceLine after_reductions(const Party& buyer, InvoiceLine line);
+// What each line of the buyer's position still costs with tax, by kind and id: the most that a
+// refund of it can return. The cost of a lot's price includes that of its premium.
+using LineCosts = std::map<std::pair<LineKind, std::uint64_t>, Units>;
+LineCosts costs_of_lines(const Party& buyer, const Charges& position, std::int64_t step);
 // The text of an order's line for another quantity, like "2 × Seat".
 std::string text_of_units(const Ledger& ledger, const InvoiceLine& line, std::int64_t quantity);
 

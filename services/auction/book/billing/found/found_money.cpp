@@ -66,10 +66,10 @@ void reserve_lines(Sale& sale, FoundMoney& found) {
 
 // Returns false if the refunded line is lost.
 bool aim_refund(const Sale& sale, const Party& buyer, CardCase& refund, const CardFact& fact,
-                const LineMark& mark, CardTable& cards) {
+                const LineMark& mark, const BillingContext& context) {
     refund.reduces_price = false;
     if (fact.status == CardCase::Status::failed) return true;
-    if (const FoundLine* const missing = update_missing_line(cards, mark)) {
+    if (const FoundLine* const missing = update_missing_line(context.cards(), mark)) {
         // An order that the desk has entered in its place needs the discount from the desk.
         const bool may_be_replaced = missing->state == FoundLine::State::duplicate ||
                                      missing->state == FoundLine::State::given_up;
@@ -82,6 +82,8 @@ bool aim_refund(const Sale& sale, const Party& buyer, CardCase& refund, const Ca
     refund.reduces_price = now.reduced < mark.reduced;
     if (refund.reduces_price || fact.status == CardCase::Status::done) {
         refund.reduces = reference_to(*line, fact.marks->quantity);
+        refund.reduces.reaches_premium =
+            context.has_rules_of_0_8() && line->kind == LineKind::hammer;
     }
     return true;
 }
@@ -97,7 +99,7 @@ bool repeat_reductions(Sale& sale, const std::string& name, CardCase& refund, co
     const Party& buyer = sale.ledger.party(PartyId::of(name));
     const auto own = std::ranges::find(marks.lines, true, &LineMark::is_refunded);
     if (own != marks.lines.end()) {
-        return aim_refund(sale, buyer, refund, fact, *own, context.cards());
+        return aim_refund(sale, buyer, refund, fact, *own, context);
     }
     refund.reduces_price = marks.reduces_price;
     const bool is_of_credit = balance_of(sale, buyer) <= -fact.units;

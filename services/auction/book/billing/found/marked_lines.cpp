@@ -34,7 +34,7 @@ void add_lost_discount(Sale& sale, const std::string& name, const ReducedLine& r
     add.reduces = reduced;
     Party taxed = buyer;  // a mark has the price's own terms, whether she is exempt or not
     taxed.is_exempt = false;
-    Discounts discounts = discounts_for_line(sale, taxed, add);
+    Discounts discounts = discounts_for_line(sale, taxed, add, /*includes_tax=*/false);
     if (discounts.code != OutcomeCode::accepted) return;
     add_lines(sale, buyer, std::move(discounts.lines), context);
 }

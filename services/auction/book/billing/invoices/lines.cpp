@@ -77,7 +77,7 @@ Outcome decide(Sale& sale, const AddInvoiceLine& add, const BillingContext& cont
     if (is_over_own_limit(sale, add, context)) return {.code = OutcomeCode::donation_over_limit};
     std::vector<InvoiceLine> lines{{add.kind, 0, add.amount.units, add.tax, add.text}};
     if (add.kind == LineKind::discount) {
-        Discounts discounts = discounts_for_line(sale, known, add);
+        Discounts discounts = discounts_for_line(sale, known, add, context.has_rules_of_0_8());
         if (discounts.code != OutcomeCode::accepted) return {.code = discounts.code};
         lines = std::move(discounts.lines);
     }
