@@ -63,8 +63,9 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
       setup_({host, clients_.setup, setup_sessions_, clients.public_url}),
       webhooks_(host, relay_),
       apis_(&accounts_, &credentials_, &auctions_, &go_, &house_, &images_, &invoices_, &relay_,
-            &settlement_, &setup_, &sign_in_, &stream_, &webhooks_),
+            &settlement_, &setup_, &sign_in_, &stream_, &webhooks_, &withdrawals_),
       repetitions_(host, writes_, clients.cluster_secret),
+      withdrawals_(public_routes(), writes_, repetitions_),
       go_routes_(loop_, go_routes(), apis_, lookup_, clients.access),
       routes_(loop_, public_routes(), apis_, lookup_, clients.access, &repetitions_),
       bidding_probe_(loop_, limits::probe_timeout_ms, [&auctions = clients.auctions] {

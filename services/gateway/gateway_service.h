@@ -36,6 +36,7 @@
 #include "services/gateway/lots/images_api.h"
 #include "services/gateway/requests/account_lookup.h"
 #include "services/gateway/routes/route_handler.h"
+#include "services/gateway/routes/writes_api.h"
 #include "services/gateway/stream/event_hub.h"
 #include "services/gateway/stream/stream_api.h"
 
@@ -140,6 +141,7 @@ class GatewayService : public JSONRequestHandler {
     WebhooksAPI webhooks_;
     const APIs apis_;
     RepetitionGuard repetitions_;
+    WritesAPI withdrawals_;
     RouteHandler go_routes_;
     RouteHandler routes_;
     SharedProbe bidding_probe_;

@@ -27,6 +27,7 @@
 #include "services/gateway/lots/go_dialect_handler.h"
 #include "services/gateway/lots/images_api.h"
 #include "services/gateway/requests/attempt.h"
+#include "services/gateway/routes/writes_api.h"
 #include "services/gateway/stream/stream_api.h"
 
 namespace gavel::gateway {
@@ -99,6 +100,9 @@ constexpr Callers consignors{.roles = {Role::seller, Role::manager}};
 // Accounts access their own wins. In open mode anybody may access those of a free name.
 constexpr Callers winners{
     .roles = Roles::all(), .guests = Guests::in_open_mode, .suspended_too = true};
+// Everybody can withdraw her own writes.
+constexpr Callers senders{
+    .roles = Roles::all(), .guests = Guests::in_open_mode, .suspended_too = true};
 
 // The auction service checks these callers itself, in log order (auction/rules/access.h), so the
 // gateway does not look them up. The row only documents whom that service admits, and a test
@@ -163,6 +167,9 @@ constexpr std::string_view of_house =
 // The first matching row answers. `Allow` lists the methods of a path in the order of their rows.
 std::vector<Route> rest_routes() {
     return {
+        {"POST", "/api/writes/withdraw", senders, audited_with_credential("account"),
+         &WritesAPI::withdraw},
+
         // Writes to auctions
         {"POST", "/api/auctions", first(by_log(sellers)), unaudited, &AuctionsAPI::create},
         {"POST", "/api/auctions/bulk", first(by_log(sellers)), unaudited, &AuctionsAPI::create_many,
@@ -370,6 +377,9 @@ std::vector<Route> rest_routes() {
         {"GET", "/api/auctions", anybody, unaudited, &AuctionsAPI::list},
         {"GET", "/api/auctions/<auction_id>", anybody, unaudited, &AuctionsAPI::read},
         {"GET", "/api/updates/stream", anybody, unaudited, &StreamAPI::subscribe},
+        // With a rate limit, the polls of a hall would use up that of its address, and its guests'
+        // other requests would be refused.
+        {"GET", "/api/updates", anybody, unlimited, &StreamAPI::poll},
         {"GET", "/api/history", anybody, unaudited, &RelayAPI::read_history},
         {"GET", "/api/notifications", anybody, unaudited, &RelayAPI::read_notifications},
         {"GET", "/api/transactions", anybody, unaudited, &RelayAPI::read_transactions},

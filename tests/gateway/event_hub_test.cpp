@@ -85,6 +85,52 @@ TEST_CASE("a stream begins with a snapshot, which has the id of the last event")
     CHECK_FALSE(data.contains("truncated"));
 }
 
+std::vector<Frame> poll(Streaming& s, const std::string& last_event, bool accepts_gzip = false) {
+    const PollText text = s.hub->poll({.without_bids = true, .auction_id = {}},
+                                      StreamEventId::parse(last_event), accepts_gzip);
+    FakeSink decoded;
+    decoded.write(std::make_shared<const std::string>(text.is_gzip ? testing::gunzip(text.bytes)
+                                                                   : text.bytes));
+    return decoded.frames();
+}
+
+TEST_CASE("a poll has a snapshot unless it can continue, and ends with a ping") {
+    Streaming s;
+    s.add_events();
+    for (const char* last_event : {"", "other-4.1"}) {
+        const auto frames = poll(s, last_event);
+        REQUIRE(frames.size() == 2);
+        CHECK(frames[0].event == "snapshot");
+        CHECK(frames[0].id == "L-6.1");
+        CHECK(frames[1].event == "ping");
+    }
+    const auto frames = poll(s, "L-4.3");
+    CHECK(ids_of(frames) == std::vector<std::string>{"L-6.0", "L-6.1", "L-6.1"});
+    CHECK(frames.back().event == "ping");
+    CHECK(poll(s, "L-1.0", true) == poll(s, "L-1.0"));
+}
+
+TEST_CASE("polls end at a mark that moves four times a second, and lose no event") {
+    Streaming s;
+    s.add_events();
+    const auto first = poll(s, "L-4.3");
+    s.apply(page("L", 7, {bid(7, 1, "ann", 80)}));
+    CHECK(poll(s, "L-4.3") == first);
+    CHECK(poll(s, "L-6.1").size() == 1);
+    s.scheduler.advance_ms(250);
+    CHECK(ids_of(poll(s, "L-6.1")) == std::vector<std::string>{"L-7.0", "L-7.1", "L-7.1"});
+}
+
+TEST_CASE("a client that polls counts as a subscriber, and learns of a pause") {
+    Streaming s;
+    s.add_events();
+    s.hub->set_paused(true);
+    CHECK(poll(s, "L-4.3").back().data == R"({"paused":true})");
+    CHECK(s.hub->has_subscribers());
+    s.scheduler.advance_ms(limits::stream_ping_ms);
+    CHECK_FALSE(s.hub->has_subscribers());
+}
+
 // The reader of a compressed stream.
 struct GzipReader {
     std::shared_ptr<FakeSink> sink = std::make_shared<FakeSink>();

@@ -283,9 +283,10 @@ class Authorization {
         check(Right::desk, Relation::other);
         check_grant(link->rights.role);
     }
-    // The gateway has checked the caller's right to the request itself.
+    // The gateway has checked the caller's right to the request itself. In open mode, a bidder
+    // without an account can withdraw a bid's key.
     void operator()(const NoteRequest&) const {
-        if (!caller_.role) throw unauthorized(account_needed_message);
+        if (!caller_.role && mode_ != AccessMode::open) throw unauthorized(account_needed_message);
     }
     // The link is the credential.
     void operator()(const RedeemLink&) const {}

@@ -24,7 +24,10 @@ std::string path_of(const JSONRequest& request) {
 }
 
 // Null unless the key of the action belongs to its bidder.
-const std::string* bidder_of(const Action& action) {
+const std::string* bidder_of(const JSONRequest& request, const Action& action) {
+    if (const auto* const noted = dynamic_cast<const KeyOfBidder*>(request.context())) {
+        return &noted->bidder;
+    }
     return visit_requested(action, []<class T>(const T& known) -> const std::string* {
         if constexpr (traits<T>.key_owner == KeyOwner::bidder) return &known.bidder;
         return nullptr;
@@ -82,7 +85,7 @@ std::optional<IdempotencyKey> read_idempotency(const JSONRequest& request, const
                                                const std::optional<std::string>& account) {
     const auto key = read_write_key(request);
     if (!key) return std::nullopt;
-    const std::string* const sender = account ? &*account : bidder_of(action);
+    const std::string* const sender = account ? &*account : bidder_of(request, action);
     IdempotencyKey read{"", std::string(*key), fingerprint_as_sent(request, action)};
     read.scope.reserve(usual_scope_bytes);
     append_path(read.scope += "POST ", request, action);

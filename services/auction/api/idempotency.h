@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "common/http/json_request.h"
@@ -16,6 +17,12 @@ namespace gavel::auction {
 // An idempotency key belongs to one sender, so two clients may choose the same key. The sender is
 // the caller's account. Without one it is the bidder if the request has one, so that a phone can
 // repeat a bid from another network; else it is the client's address, as client_digest().
+
+// The context of a request whose NoteRequest takes the place of a bidder's write.
+struct KeyOfBidder : RequestContext {
+    explicit KeyOfBidder(std::string name) : bidder(std::move(name)) {}
+    std::string bidder;
+};
 
 // Reads the Idempotency-Key header of a request for `action`. `account` is the caller's, like
 // "#42"; nothing without one. Throws HTTPError 400 for a key that is empty, too long or not

@@ -69,6 +69,13 @@ std::string canonical_body(const JSONRequest& request) {
     }
 }
 
+std::string identity_of(const JSONRequest& request) {
+    std::string_view path = request.path();
+    if (path.ends_with('/')) path.remove_suffix(1);
+    return std::string(request.header("Idempotency-Key").value_or("")) + '\n' + request.method() +
+           ' ' + std::string(path) + '\n' + canonical_body(request);
+}
+
 std::string keyed_hash(const std::string& secret, const std::string& text) {
     return to_hex(bytes_of(hmac_sha256(secret, text)));
 }
@@ -86,19 +93,19 @@ bool RepetitionGuard::has_key(const JSONRequest& request) {
     return !request.header("Idempotency-Key").value_or("").empty();
 }
 
+std::string RepetitionGuard::key_of(const JSONRequest& request) const {
+    return keyed_hash(secret_, "request key\n" + identity_of(request));
+}
+
 Task<Response> RepetitionGuard::answer(const Route& row, const JSONRequest& request, Run run) {
-    std::string_view path = request.path();
-    if (path.ends_with('/')) path.remove_suffix(1);
-    std::string identity(request.header("Idempotency-Key").value_or(""));
-    identity += '\n' + request.method() + ' ' + std::string(path) + '\n' + canonical_body(request);
-    const std::string key = keyed_hash(secret_, "request key\n" + identity);
+    const std::string key = key_of(request);
     auto& queue = queues_[key];
     if (queue.size() >= max_simultaneous_repetitions) {
         return ready<Response>(
             JSONResponse::unavailable("this request is being carried out, try again"));
     }
     return task_from<Response>([&](const Completion<Response>& respond) {
-        queue.push_back({&row, request, std::move(run), std::move(identity), key, respond});
+        queue.push_back({&row, request, std::move(run), identity_of(request), key, respond});
         if (queue.size() == 1) tasks_.add(serve(key));
     });
 }
@@ -124,7 +131,7 @@ Task<Response> RepetitionGuard::carry_out(Job job) {
     const std::int64_t began_us = host_.loop().now_us();
     last_time_ms_ = std::max(host_.wall_clock_us() / 1'000, last_time_ms_ + 1);
     const json beginning{{"time_ms", last_time_ms_}, {"returns_secret", repetition.returns_secret}};
-    Response begun = co_await send_note(job.request, "/requests/begin", job.key, beginning);
+    Response begun = co_await send_note(job.request, begin_path, job.key, beginning);
     const json notes = object_for(job.request, std::move(begun));
     const JSONRequest attempt = attempt_at(job, notes);
 

@@ -37,7 +37,12 @@ class RepetitionGuard {
 
     RepetitionGuard(Host& host, WritePath& writes, const std::string& cluster_secret);
 
+    // The auction service's route for the note `begin`.
+    static constexpr const char* begin_path = "/requests/begin";
+
     static bool has_key(const JSONRequest& request);
+    // The key of the request's note `begin`. REQUIRES: has_key(request)
+    std::string key_of(const JSONRequest& request) const;
     // REQUIRES: has_key(request), and the caller has an account or is the house
     Task<Response> answer(const Route& row, const JSONRequest& request, Run run);
 

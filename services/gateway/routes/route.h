@@ -30,11 +30,12 @@ class SetupAPI;
 class SignInAPI;
 class StreamAPI;
 class WebhooksAPI;
+class WritesAPI;
 
 // The objects that answer the routes. Those without a route on a port may be null there.
 using APIs = std::tuple<AccountsAPI*, CredentialsAPI*, AuctionsAPI*, GoDialectHandler*, HouseAPI*,
                         ImagesAPI*, InvoicesAPI*, RelayAPI*, SettlementAPI*, SetupAPI*, SignInAPI*,
-                        StreamAPI*, WebhooksAPI*>;
+                        StreamAPI*, WebhooksAPI*, WritesAPI*>;
 
 class Roles {
   public:

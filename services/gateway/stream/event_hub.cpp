@@ -104,6 +104,20 @@ void EventHub::subscribe(std::shared_ptr<StreamSink> sink, const StreamShape& sh
     pump(subscriber);
 }
 
+PollText EventHub::poll(const StreamShape& shape, const std::optional<StreamEventId>& last_event,
+                        bool accepts_gzip) {
+    if (shape.notices && !notices_since_) notices_since_ = window_.end();
+    Subscriber client;
+    client.shape = shape;
+    if (last_event) resume(client, *last_event);
+    if (client.wants_snapshot) {
+        // ResponseCompression compresses a snapshot, on its own thread.
+        return {*snapshot_for(client).text + snapshot_end(host_.wall_clock_us()) +
+                *ping_text(is_paused_)};
+    }
+    return polls_.from(client.next_serial, {shape, accepts_gzip, is_paused_}, scheduler_.now_us());
+}
+
 // Continues after the last event, if the window has everything that followed it.
 void EventHub::resume(Subscriber& subscriber, const StreamEventId& last_event) {
     const StreamPosition position = last_event.position;
@@ -202,6 +216,7 @@ void EventHub::on_restart() {
     notices_.clear();
     lot_streams_.on_restart();
     chunks_.clear();
+    polls_.clear();
     snapshots_ = {};
     compressed_ = {};
     ++restarts_;

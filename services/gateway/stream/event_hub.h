@@ -18,6 +18,7 @@
 #include "services/contract/limits.h"
 #include "services/gateway/backend/auctions_view.h"
 #include "services/gateway/stream/lot_streams.h"
+#include "services/gateway/stream/stream_polls.h"
 #include "services/gateway/stream/stream_text.h"
 #include "services/gateway/stream/stream_window.h"
 
@@ -65,7 +66,7 @@ class StreamQuota {
 // for thousands of subscribers. The next round delivers everything that has happened in the
 // meantime.
 //
-// Streams with `lots` work differently, see LotStreams.
+// Streams with `lots` work differently, see LotStreams. So do polls, see StreamPolls.
 // Loop thread only.
 class EventHub : public AuctionsView::Listener {
   public:
@@ -91,8 +92,15 @@ class EventHub : public AuctionsView::Listener {
     // The same for a stream with `lots`.
     void subscribe_viewer(std::shared_ptr<StreamSink> sink, ViewerRequest request,
                           FairShare::Place place = {});
+    // What a stream would send at its beginning, and then a ping.
+    // REQUIRES: shape.without_bids, and the view has caught up
+    PollText poll(const StreamShape& shape, const std::optional<StreamEventId>& last_event,
+                  bool accepts_gzip);
     Counters counters() const;
-    bool has_subscribers() const { return !subscribers_.empty() || lot_streams_.has_viewers(); }
+    bool has_subscribers() const {
+        return !subscribers_.empty() || lot_streams_.has_viewers() ||
+               polls_.has_clients(scheduler_.now_us());
+    }
     // Subscribers get a ping at each change, and all pings say whether bidding is paused.
     void set_paused(bool is_paused) {
         is_paused_ = is_paused;
@@ -158,6 +166,7 @@ class EventHub : public AuctionsView::Listener {
     FairShare places_{max_subscribers_};
     StreamWindow window_{view_.log_id(), &view_.generations()};
     StreamChunks chunks_{window_};
+    StreamPolls polls_{window_, chunks_};
     LotStreams lot_streams_;
     StreamNotices notices_{window_, [this](const Notice& notice, std::string_view frame) {
                                lot_streams_.on_notice(notice, frame);

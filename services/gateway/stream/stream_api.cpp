@@ -93,6 +93,26 @@ void add_account(ViewerRequest& viewer, const CallerAccount& caller) {
 
 }  // namespace
 
+Response StreamAPI::poll(const JSONRequest& request) {
+    StreamShape shape;
+    shape.without_bids = true;
+    shape.sale_id = read_sale_query(request);
+    shape.notices = read_switch(request, "notices");
+    if (!view_.caught_up())
+        return JSONResponse::unavailable("the gateway is catching up, try again");
+    PollText text = hub_.poll(shape, last_event_of(request), accepts_gzip(request.headers()));
+    Response response;
+    response.body = std::move(text.bytes);
+    // Not text/event-stream, by which a proxy may recognise what it holds back.
+    response.headers.set("Content-Type", "text/plain; charset=utf-8");
+    response.headers.set("Cache-Control", "no-store");
+    if (text.is_gzip) {
+        response.headers.set("Content-Encoding", "gzip");
+        response.headers.set("Vary", "Accept-Encoding");
+    }
+    return response;
+}
+
 void StreamAPI::subscribe(const JSONRequest& request, const Responder& respond) {
     StreamShape shape;
     if (const auto text = request.query("auction_id")) {

@@ -11,7 +11,7 @@
 namespace gavel::gateway {
 
 // `GET /api/updates/stream`: reads what a client wants, and subscribes it to the hub if there is
-// room. Loop thread only; borrows everything.
+// room. `GET /api/updates` polls the same events. Loop thread only; borrows everything.
 class StreamAPI {
   public:
     StreamAPI(const AuctionsView& view, EventHub& hub, const AccountLookup& lookup,
@@ -19,6 +19,7 @@ class StreamAPI {
         : view_(view), hub_(hub), lookup_(lookup), access_(access) {}
 
     void subscribe(const JSONRequest& request, const Responder& respond);
+    Response poll(const JSONRequest& request);
 
   private:
     const AuctionsView& view_;

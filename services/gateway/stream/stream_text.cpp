@@ -84,12 +84,12 @@ const StreamChunks::Chunk& StreamChunks::from(std::uint64_t from, const StreamSh
     // The many viewers of quiet lots must not displace a text that thousands share.
     if (!newest_.empty() && newest_.front().text == nullptr) newest_.pop_front();
     if (newest_.size() == kept_chunks) newest_.pop_back();
-    return newest_.emplace_front(render(from, shape, is_gzip));
+    return newest_.emplace_front(render(from, window_.end(), shape, is_gzip));
 }
 
-StreamChunks::Chunk StreamChunks::render(std::uint64_t from, const StreamShape& shape,
-                                         bool is_gzip) const {
-    const std::uint64_t end = std::min(window_.end(), from + chunk_events);
+StreamChunks::Chunk StreamChunks::render(std::uint64_t from, std::uint64_t until,
+                                         const StreamShape& shape, bool is_gzip) const {
+    const std::uint64_t end = std::min(until, from + chunk_events);
     const auto wanted = [&](std::uint64_t serial) { return shape.has(window_.auction(serial)); };
     std::unordered_map<std::uint64_t, std::uint64_t> newest_state;  // by auction
     for (std::uint64_t serial = from; shape.without_bids && serial < end; ++serial) {
@@ -115,7 +115,7 @@ StreamChunks::Chunk StreamChunks::render(std::uint64_t from, const StreamShape& 
         ++chunk.events;
     }
     chunk.to = serial;
-    chunk.full = serial < window_.end();
+    chunk.full = serial < until;
     if (text.empty()) return chunk;
     chunk.text =
         std::make_shared<const std::string>(is_gzip ? gzip_events(text, shape) : std::move(text));

@@ -71,10 +71,12 @@ class StreamChunks {
     const Chunk& from(std::uint64_t from, const StreamShape& shape, bool is_gzip);
     // The window was emptied.
     void clear() { newest_.clear(); }
+    // Renders a chunk that ends at `until` or earlier, and does not keep it.
+    // REQUIRES: window.first() <= from < until <= window.end()
+    Chunk render(std::uint64_t from, std::uint64_t until, const StreamShape& shape,
+                 bool is_gzip) const;
 
   private:
-    Chunk render(std::uint64_t from, const StreamShape& shape, bool is_gzip) const;
-
     const StreamWindow& window_;
     std::deque<Chunk> newest_;  // the newest first
 };

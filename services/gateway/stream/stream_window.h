@@ -46,6 +46,7 @@ class StreamWindow {
     // Appends the event as text/event-stream.
     void append_frame(std::string& out, std::uint64_t serial, bool without_bids = false,
                       bool notices = false) const;
+    std::string id_at(std::uint64_t serial) const { return id_of(at(serial).position); }
     // True for the state of an auction, false for a history event.
     bool is_state(std::uint64_t serial) const { return !at(serial).change; }
     const AuctionDocument& auction(std::uint64_t serial) const { return *at(serial).auction; }

@@ -283,6 +283,8 @@ class Rehearsal {
         if (key.ends_with("/payer")) return with(nothing, 404);  // nothing was restored
         if (key.ends_with("<payment>/assign"))
             return with({{"sale_id", "1"}, {"bidder", "ann"}}, 404);
+        if (key == "POST /api/writes/withdraw")
+            return with({{"method", "POST"}, {"path", "/api/sales"}, {"key", "lost"}});
         if (key == "POST /api/cards/test") return with(nothing, 409);
         if (key == "POST /api/stripe/webhook") return with(nothing, 400);  // it has no signature
         if (key.ends_with("/payouts")) return with(cash, 409);             // nothing was consigned

@@ -298,16 +298,17 @@ TEST_CASE("route table: a row without its callers or its policy does not compile
     CHECK_FALSE(makes_row<RoutePolicy, RouteAction>);
 }
 
-TEST_CASE("route table: all calls of the API count against the rate, except those for pictures") {
+TEST_CASE("route table: all calls of the API count against the rate, except pictures and polls") {
     const auto limit_of = limits_of_routes();
     for (const Route& route : public_routes()) {
         INFO(key_of(route));
         const bool is_of_api = route.pattern.starts_with("/api/") || route.method == "POST";
+        const bool is_poll = key_of(route) == "GET /api/updates";
         const bool is_picture = key_of(route) == "GET /api/images/<sha256>";
         CHECK(limit_of({std::string(route.method), std::string(route.pattern)}) ==
-              (is_picture  ? ClientLimit::pictures
-               : is_of_api ? ClientLimit::rate
-                           : ClientLimit::none));
+              (is_picture              ? ClientLimit::pictures
+               : is_of_api && !is_poll ? ClientLimit::rate
+                                       : ClientLimit::none));
     }
     CHECK(limit_of({"GET", "/api/nothing"}) == ClientLimit::rate);
     CHECK(limit_of({"GET", "/auction.AuctionGateway/Execute"}) == ClientLimit::rate);

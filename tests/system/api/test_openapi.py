@@ -162,6 +162,9 @@ class Walk(SystemTest):
                 self.api.validate({"$ref": f"#/components/schemas/{STREAMED[event.type]}"},
                                   event.json)
         self.api.checked.add(("GET", "/api/updates/stream"))
+        self.walk("GET", "/api/updates", 200)
+        self.walk("POST", "/api/writes/withdraw", 200,
+                  {"method": "POST", "path": "/api/sales", "key": "lost", "body": "{}"})
         self.walk_webhooks(str(made.json["webhook"]["id"]))
         self.walk_invoice_messages()
         self.walk_cards()

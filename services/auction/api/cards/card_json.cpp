@@ -59,7 +59,11 @@ void add_card_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
         if (context.card_mode(sale) == CardMode::test) invoice.flag("card_test_mode", true);
     }
     if (std::any_of(cards.checkouts.begin(), cards.checkouts.end(), [&](const auto& entry) {
-            return entry.second.is_page_of_bill(sale.id, buyer.bidder) && !entry.second.is_unknown;
+            const Checkout& page = entry.second;
+            // Nobody can pay on a page that Stripe has not opened, unless a restore has lost that.
+            const bool may_be_open =
+                !page.session.empty() || page.is_found || cards.precedes_restore(page);
+            return page.is_page_of_bill(sale.id, buyer.bidder) && !page.is_unknown && may_be_open;
         })) {
         invoice.flag("card_page_open", true);
     }

@@ -85,10 +85,11 @@ std::unique_ptr<JSONRequestHandler> settings_handler(Submitter& submitter);
 // The notes with which a gateway makes a request of several steps take effect once
 // (services/gateway/routes/repetition_guard.h). Each needs an Idempotency-Key.
 //
-//     POST /requests/begin    {time_ms, returns_secret}; the answer has the `index` and `time_ms`
-//     of
-//                             the first such note, `is_first`, the `end_key`, and any `result`
-//     POST /requests/end      {result}, under that `end_key`
+//     POST /requests/begin     {time_ms, returns_secret}; the answer has the `index` and `time_ms`
+//                              of the first such note, `is_first`, the `end_key`, and any `result`
+//     POST /requests/end       {result}, under that `end_key`
+//     POST /requests/withdraw  {path, bidder, account}, under the key of a write to that path; see
+//                              services/gateway/routes/writes_api.h
 std::unique_ptr<JSONRequestHandler> requests_handler(Submitter& submitter);
 
 // The routes for accounts and credentials, which only other services may call. Requests and answers

@@ -1,4 +1,7 @@
+#include <cstdint>
 #include <cstdlib>
+#include <limits>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -17,6 +20,8 @@ class RequestsHandler : public JSONRequestHandler {
         : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
         route("POST", "/requests/begin", internal(AnsweredBy::leader), &RequestsHandler::begin);
         route("POST", "/requests/end", internal(AnsweredBy::leader), &RequestsHandler::end);
+        route("POST", "/requests/withdraw", internal(AnsweredBy::leader),
+              &RequestsHandler::withdraw);
     }
 
   private:
@@ -83,6 +88,40 @@ class RequestsHandler : public JSONRequestHandler {
     void end(const JSONRequest& request, const Responder& respond) {
         caller_of(request);
         submitter_.submit(request, NoteRequest{number_in(request, "result")}, render_note, respond);
+    }
+
+    static Response withdrawal(const char* result) {
+        return JSONResponse(200, {{"result", result}});
+    }
+
+    static Response render_withdrawal(const Outcome& outcome) {
+        if (outcome.code == OutcomeCode::noted) return withdrawal("withdrawn");
+        if (outcome.code == OutcomeCode::key_reused) return withdrawal("received");
+        return answer_for(outcome, nullptr, 200, true);
+    }
+
+    Task<Response> withdraw(JSONRequest request) {
+        const CallingAccount caller = caller_of(request);
+        const Fields fields(request.object());
+        if (const auto account = fields.find("account")) {
+            const auto sender = static_cast<AccountNumber>(account->whole_number());
+            if (house_.live().book().accounts().holder_of(sender) != caller.number) {
+                co_return withdrawal("unknown");  // the key is in the scope of another caller
+            }
+        }
+        JSONRequest write("POST", fields.at("path").text(), "", request.headers());
+        write.set_client(request.client());
+        const auto bidder = fields.find("bidder");
+        if (bidder) write.set_context(std::make_shared<KeyOfBidder>(bidder->text()));
+        // No credential has this id, so the note's fingerprint differs from that of any write.
+        const NoteRequest note{.credential = std::numeric_limits<std::uint64_t>::max()};
+        if (caller.number != house_account || bidder) {
+            co_return co_await submitter_.submit(request.caller(), &write, note, render_withdrawal);
+        }
+        // The key belongs to the client's address, which may have changed since the write.
+        const LogResult first = co_await submitter_.find_outcome(write, caller, note);
+        if (first.error != SubmitError::none) co_return answer_for(first.error);
+        co_return withdrawal(first.outcome ? "received" : "unknown");
     }
 
     AuctionHouse& house_;
