@@ -63,6 +63,15 @@ void Mailer::add(Mail mail, Done done) {
     send_next();
 }
 
+void Mailer::withdraw(const std::string& id) {
+    const auto has_id = [&id](const Waiting& one) { return one.mail.id == id; };
+    const auto found = std::find_if(awaited_.begin(), awaited_.end(), has_id);
+    if (found == awaited_.end()) return;
+    const Done done = std::move(found->done);
+    awaited_.erase(found);
+    done({MailResult::refused, "it was withdrawn"});
+}
+
 // One timer serves all callers: a later mail has a later deadline.
 void Mailer::release_callers_at(std::int64_t deadline_us) {
     if (std::exchange(will_release_, true)) return;

@@ -38,6 +38,8 @@ class Mailer {
     // fails at once during a pause, and after limits::slow_mail_ms without an outcome, since its
     // caller cannot wait as long as a server may take; see MailOutcome::is_under_way.
     Task<MailOutcome> send(Mail mail);
+    // Ends the wait of an awaited mail with `refused`, unless the server is getting it already.
+    void withdraw(const std::string& id);
     // Takes another server, or none. Without one, mails are treated as during a pause.
     void set_server(Send send);
     bool has_server() const { return send_ != nullptr; }

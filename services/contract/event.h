@@ -178,9 +178,10 @@ struct Event {
     Stage stage = Stage::none;
     // The lot is on the block, or the clerk can still undo its result.
     bool is_called() const { return stage > Stage::upcoming && stage < Stage::final; }
-    bool is_sealed = false;       // has_description(): the bids are secret until the end
-    bool misses_reserve = false;  // closed, ended
-    std::uint64_t sale_id = 0;    // has_description(); 0: the lot is in no sale
+    bool is_led_from_room = false;  // with a stage: the clerk has entered the leading bid
+    bool is_sealed = false;         // has_description(): the bids are secret until the end
+    bool misses_reserve = false;    // closed, ended
+    std::uint64_t sale_id = 0;      // has_description(); 0: the lot is in no sale
     // settled: the bidder to whom the house has just offered the lot ("": nobody), and the price
     std::string offered_to;
     Money offered_price;

@@ -25,17 +25,22 @@ void visit_members(const std::string& members, Visit visit) {
     });
 }
 
-Event::Stage read_stage(JSONReader& in) {
+void read_live_facts(JSONReader& in, Event& event) {
     constexpr std::array<std::string_view, 5> names{"UPCOMING", "ON_BLOCK", "KNOCKED_DOWN",
                                                     "PASSED", "FINAL"};
     std::string stage;
     in.object([&](std::string_view name) {
-        if (name != "stage") return void(in.raw());
-        stage = in.text();
+        if (name == "stage") {
+            stage = in.text();
+        } else if (name == "source") {
+            event.is_led_from_room = in.text() == "room";
+        } else {
+            in.raw();
+        }
     });
     const auto found = std::find(names.begin(), names.end(), stage);
-    return found == names.end() ? Event::Stage::none
-                                : static_cast<Event::Stage>(found - names.begin() + 1);
+    event.stage = found == names.end() ? Event::Stage::none
+                                       : static_cast<Event::Stage>(found - names.begin() + 1);
 }
 
 void read_description_facts(Event& event) {
@@ -83,7 +88,7 @@ void read_facts(Event& event) {
     const bool ends = event.type == Event::Type::closed || event.type == Event::Type::ended;
     visit_members(event.rule_state, [&](JSONReader& in, std::string_view name) {
         if (name == "live") {
-            event.stage = read_stage(in);
+            read_live_facts(in, event);
         } else if (name == "reserve_met" && ends) {
             event.misses_reserve = in.raw() == "false";
         } else {

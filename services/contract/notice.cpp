@@ -45,7 +45,8 @@ const char* to_string(Notice::Kind kind) {
                                   "guest_announcement",
                                   "payment_undone",
                                   "refund_corrected",
-                                  "ticket"};
+                                  "ticket",
+                                  "payment_received"};
     static_assert(names.size() == static_cast<std::size_t>(Notice::last_kind) + 1);
     return names.at(static_cast<std::size_t>(kind));
 }
@@ -87,7 +88,9 @@ StoredSubject stored_subject(const Notice& notice) {
         }
         return subject;
     }
-    return {notice.auction_id, std::string(to_string(notice.reason)) + stored_suffix(notice.loss)};
+    std::string detail = to_string(notice.reason);
+    detail += notice.is_of_typed_paddle ? typed_paddle_suffix : stored_suffix(notice.loss);
+    return {notice.auction_id, detail};
 }
 
 void read_subject(std::uint64_t id, std::string_view detail, Notice& notice) {
@@ -105,6 +108,8 @@ void read_subject(std::uint64_t id, std::string_view detail, Notice& notice) {
         return;
     }
     notice.auction_id = id;
+    notice.is_of_typed_paddle = detail.ends_with(typed_paddle_suffix);
+    if (notice.is_of_typed_paddle) detail.remove_suffix(typed_paddle_suffix.size());
     for (const auto loss : {Notice::Loss::below_reserve, Notice::Loss::no_hammer}) {
         const std::string_view suffix = stored_suffix(loss);
         if (!detail.ends_with(suffix)) continue;
@@ -234,10 +239,14 @@ void append_corrected(const Event& event, std::vector<Notice>& notices) {
 // of the bids that the act has voided.
 void append_undone(const Event& act, const std::string& before,
                    const std::vector<const Event*>& retracted, std::vector<Notice>& notices) {
+    const bool takes_back_paddle =
+        act.act.name == "name" || (act.act.is_undone && act.act.name != "bid");
     const auto add = [&](const std::string& recipient, Reason reason) {
         if (recipient.empty() || recipient == room_bidder) return;
         notices.push_back(notice_of(act, Notice::Kind::corrected, recipient));
         notices.back().reason = reason;
+        notices.back().is_of_typed_paddle =
+            reason == Reason::bid_undone ? takes_back_paddle : act.is_led_from_room;
     };
     std::set<std::string> informed;
     if (act.act.is_undone && act.act.name == "sell")

@@ -61,11 +61,13 @@ struct Notice {
         ticket_announcement,
         guest_announcement,
         // From format 35 on:
-        payment_undone,    // only for webhooks that request it
+        payment_undone,    // for webhooks that request it, and for a mail if it was a payment
         refund_corrected,  // only for a mail, after the undo of a refund that was mailed
         ticket,            // only for a mail with the seats that the buyer has when it is sent
+        // From format 36 on:
+        payment_received,  // only for a mail; `number` is the id of the payment
     };
-    static constexpr Kind last_kind = Kind::ticket;
+    static constexpr Kind last_kind = Kind::payment_received;
     // The public ones.
     static constexpr Kind kinds[] = {Kind::won,      Kind::outbid,  Kind::lost,     Kind::unsold,
                                      Kind::extended, Kind::offered, Kind::corrected};
@@ -106,6 +108,8 @@ struct Notice {
     Kind kind = Kind::won;
     Reason reason = Reason::none;
     Loss loss = Loss::none;
+    // corrected: the recipient has not sent this bid herself; the clerk has typed her paddle.
+    bool is_of_typed_paddle = false;
     // Of the event that caused it.
     std::uint64_t index = 0;
     std::uint32_t n = 0;
@@ -119,6 +123,10 @@ struct Notice {
     static constexpr bool is_about_card(Kind of_kind) {
         return of_kind == Kind::charge_succeeded || of_kind == Kind::charge_failed ||
                of_kind == Kind::order_paid;
+    }
+    // The confirmation of a payment, or its correction.
+    static constexpr bool is_about_payment(Kind of_kind) {
+        return of_kind == Kind::payment_received || of_kind == Kind::payment_undone;
     }
     static constexpr bool is_announcement(Kind of_kind) {
         return of_kind == Kind::ticket_announcement || of_kind == Kind::guest_announcement;
@@ -140,8 +148,8 @@ struct Notice {
 };
 
 // notices.db and the requests for mails have two values, named `auction_id` and `reason`, for
-// Notice's members auction_id, sale_id, reason, loss, number, provider_id and undone. Releases
-// share them, so their form is only ever extended.
+// Notice's members auction_id, sale_id, reason, loss, is_of_typed_paddle, number, provider_id and
+// undone. Releases share them, so their form is only ever extended.
 struct StoredSubject {
     std::uint64_t id = 0;
     std::string detail;
@@ -151,6 +159,8 @@ StoredSubject stored_subject(const Notice& notice);
 void read_subject(std::uint64_t id, std::string_view detail, Notice& notice);
 // The end of a `detail` with this loss.
 const char* stored_suffix(Notice::Loss loss);
+// The same with is_of_typed_paddle, which excludes a loss.
+inline constexpr std::string_view typed_paddle_suffix = ", of a typed paddle";
 
 // The setting in the log that has the progress of mails. Mails are sent from its entry on.
 inline constexpr const char* mail_outbox_setting = "outbox-mail";

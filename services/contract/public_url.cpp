@@ -1,5 +1,6 @@
 #include "services/contract/public_url.h"
 
+#include "common/http/network_address.h"
 #include "common/http/url.h"
 
 namespace gavel {
@@ -10,6 +11,12 @@ std::string_view host_of_public_url(std::string_view url) {
     if (scheme_end == std::string_view::npos) return "";
     url.remove_prefix(scheme_end + after_scheme.size());
     return split_host_port(url.substr(0, url.find('/'))).host;
+}
+
+bool leads_to_own_machine(std::string_view url) {
+    const std::string_view host = host_of_public_url(url);
+    return host == "localhost" || host == "::1" || host == "[::1]" ||
+           (host.starts_with("127.") && address_in(host));
 }
 
 }  // namespace gavel

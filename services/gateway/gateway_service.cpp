@@ -55,7 +55,7 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
       activity_(host, view_, hub_),
       settlement_(loop_, clients.auctions, people_),
       relay_({clients.auctions, clients.history, clients_.listed, view_, writes_,
-              clients.public_url, host}),
+              clients.public_url, host, clients.is_url_set}),
       auctions_(loop_, view_, writes_, relay_, activity_),
       stream_(view_, hub_, lookup_, clients.access),
       house_({loop_, clients.auctions, view_, writes_, health_, status_, activity_,

@@ -74,6 +74,7 @@ class GatewayService : public JSONRequestHandler {
         Watched watched = {};
         std::string cluster_secret = {};          // for RepetitionGuard
         ServiceClient* behind_bidding = nullptr;  // see WritePath::Options
+        bool is_url_set = true;                   // false: `public_url` is the default
     };
 
     // `nodes` lists those of the auction service, `has_replicas` returns whether it is a cluster

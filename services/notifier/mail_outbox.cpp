@@ -23,8 +23,9 @@ std::optional<int> place_in_payment(Notice::Kind kind) {
         kind == Kind::charge_succeeded) {
         return 0;
     }
-    if (kind == Kind::invoice_issued) return 1;
-    return kind == Kind::gift_receipt ? std::optional(2) : std::nullopt;
+    if (kind == Kind::payment_received) return 1;
+    if (kind == Kind::invoice_issued) return 2;
+    return kind == Kind::gift_receipt ? std::optional(3) : std::nullopt;
 }
 
 std::string mail_id_of(Hasher& message_ids) {
@@ -60,7 +61,9 @@ std::optional<std::uint64_t> MailOutbox::since_index() {
 
 // A `lost` notice is sent only if the bidder lost for another reason than being outbid: the lot was
 // cancelled, stayed below its reserve, or was a live lot that was passed or never called.
-// A gift receipt waits as long as a win, because the desk issues the invoice after the payment.
+// A correction is not sent if the clerk has only taken back a paddle that he has typed.
+// A gift receipt and the confirmation of a payment wait as long as a win, because the desk issues
+// the invoice after the payment.
 void MailOutbox::enqueue(std::int64_t first_new_notice) {
     using Kind = Notice::Kind;
     constexpr NoticeKinds pushed =
@@ -71,14 +74,17 @@ void MailOutbox::enqueue(std::int64_t first_new_notice) {
         bit_of(Kind::charge_failed) | bit_of(Kind::order_paid) | bit_of(Kind::parcel_sent) |
         bit_of(Kind::purchase_placed) | bit_of(Kind::tickets_refunded) |
         bit_of(Kind::refund_corrected) | bit_of(Kind::ticket_announcement) |
-        bit_of(Kind::guest_announcement) | bit_of(Kind::ticket);
+        bit_of(Kind::guest_announcement) | bit_of(Kind::ticket) | bit_of(Kind::payment_received) |
+        bit_of(Kind::payment_undone);
+    constexpr NoticeKinds delayed =
+        bit_of(Kind::won) | bit_of(Kind::gift_receipt) | bit_of(Kind::payment_received);
     file_.run(
         "INSERT INTO deliveries(webhook_id, notice_id, recipient, due_us)"
         " SELECT webhooks.id, notices.id, notices.recipient,"
-        " time_us + iif(kind IN (0, ?10), ?3, ?4)"
+        " time_us + iif((?10 >> kind) & 1, ?3, ?4)"
         " FROM webhooks JOIN notices ON notices.id >= ?2 AND notices.recipient LIKE '#%'"
         " AND ((?5 >> kind) & 1 OR kind = ?6 AND (reason = ?7 OR instr(reason, ?8)"
-        " OR instr(reason, ?9)))"
+        " OR instr(reason, ?9))) AND NOT instr(reason, ?11)"
         " AND (notices.idx > webhooks.since_idx OR created_us > 0 AND time_us >= created_us)"
         " AND (notices.idx > webhooks.done_idx"
         " OR notices.idx IN (SELECT value FROM json_each(webhooks.open_idx)))"
@@ -86,7 +92,7 @@ void MailOutbox::enqueue(std::int64_t first_new_notice) {
         transport_, first_new_notice, limits::win_delay_us, limits::message_delay_us,
         transport_ == push_transport ? pushed : mailed, static_cast<int>(Kind::lost),
         to_string(Notice::Reason::cancelled), stored_suffix(Notice::Loss::below_reserve),
-        stored_suffix(Notice::Loss::no_hammer), static_cast<int>(Kind::gift_receipt));
+        stored_suffix(Notice::Loss::no_hammer), delayed, typed_paddle_suffix);
 }
 
 MailOutbox::Due MailOutbox::due(std::int64_t now_us, const std::set<std::string>& busy,
@@ -123,10 +129,11 @@ PendingMail MailOutbox::collect(const std::string& recipient, Notice::Kind kind,
     PendingMail mail;
     mail.recipient = recipient;
     mail.kind = kind;
-    const bool is_document =
-        kind == Notice::Kind::invoice_issued || kind == Notice::Kind::gift_receipt ||
-        kind == Notice::Kind::invitation || kind == Notice::Kind::parcel_sent ||
-        Notice::is_about_card(kind) || Notice::is_about_event(kind);
+    const bool is_document = kind == Notice::Kind::invoice_issued ||
+                             kind == Notice::Kind::gift_receipt ||
+                             kind == Notice::Kind::invitation ||
+                             kind == Notice::Kind::parcel_sent || Notice::is_about_card(kind) ||
+                             Notice::is_about_event(kind) || Notice::is_about_payment(kind);
     Statement rows = file_.statement(
         std::string("SELECT attempts, answer, ") + notice_columns +
             " FROM deliveries INDEXED BY deliveries_by_recipient JOIN notices ON notices.id = "
@@ -259,6 +266,30 @@ nlohmann::json MailOutbox::describe() {
              {"status", to_string(static_cast<DeliveryState>(rows.column_int(0)))},
              {"attempts", rows.column_int(1)},
              {"reason", reason.empty() ? nlohmann::json() : nlohmann::json(reason)}});
+    }
+    return body;
+}
+
+// A sent mail leaves no delivery. Neither does a notice from before the house had a mail server.
+nlohmann::json MailOutbox::describe_unsent(std::uint64_t sale_id) {
+    using Kind = Notice::Kind;
+    Statement rows = file_.statement(
+        "SELECT newest.recipient, is_invitation, ifnull(state, 2) FROM"
+        " (SELECT max(id) AS id, idx, time_us, recipient, kind = ?3 AS is_invitation FROM notices"
+        " WHERE auction_id IN (0, ?2) AND kind <> 1 AND kind IN (?3, ?4, ?5, ?6)"
+        " AND recipient LIKE '#%' GROUP BY recipient, is_invitation) AS newest"
+        " JOIN webhooks ON webhooks.id = ?1"
+        " LEFT JOIN deliveries ON webhook_id = ?1 AND notice_id = newest.id"
+        " WHERE state IS NOT NULL OR idx <= since_idx AND time_us < created_us ORDER BY newest.id",
+        transport_, sale_id, static_cast<int>(Kind::invitation), static_cast<int>(Kind::unpaid),
+        static_cast<int>(Kind::invoice_issued), static_cast<int>(Kind::charge_failed));
+    nlohmann::json body{{"status", since_index() ? "on" : "off"},
+                        {"mails", nlohmann::json::array()}};
+    while (rows.step()) {
+        body["mails"].push_back(
+            {{"account", parse_account_name(rows.column_bytes(0)).value_or(house_account)},
+             {"about", rows.column_int(1) != 0 ? "invitation" : "bill"},
+             {"status", to_string(static_cast<DeliveryState>(rows.column_int(2)))}});
     }
     return body;
 }

@@ -30,7 +30,7 @@ struct PendingMail {
     std::int64_t since_us = 0;   // Unix time of the oldest notice
     std::vector<Item> items;     // of `kind`
     std::string served;          // MailAttempt::served of the last attempt
-    std::vector<Item> enclosed;  // the invoice and the gift receipt of the same payment
+    std::vector<Item> enclosed;  // the other papers of the same payment or purchase
 };
 
 // What became of an attempt; see DeliveryHandler of the accounts service.
@@ -90,6 +90,9 @@ class MailOutbox {
     Counts counts();
     // For operators: {status, waiting, failed, mails: […]}, with the newest that are not sent.
     nlohmann::json describe();
+    // For the desk: {status, mails: […]}, with each guest's newest invitation to the sale and her
+    // newest request to pay its bill, if the mail server has not accepted them.
+    nlohmann::json describe_unsent(std::uint64_t sale_id);
     // Queues the failed mails again, and makes the waiting ones due. Returns the number of failed
     // ones.
     std::uint64_t send_again();

@@ -134,6 +134,8 @@ NotifierService::NotifierService(Host& host, ServiceClient& auctions,
     route("POST", "/webhooks/<webhook_id>/retry", internal(AnsweredBy::leader),
           &NotifierService::send_again_since);
     route("GET", "/outbox", internal(AnsweredBy::leader), &NotifierService::describe_outbox);
+    route("GET", "/sales/<sale_id>/unsent_mails", internal(AnsweredBy::leader),
+          &NotifierService::list_unsent_mails);
     route("PATCH", "/outbox", internal(AnsweredBy::leader), &NotifierService::change_outbox);
     route("POST", "/outbox/retry", internal(AnsweredBy::leader),
           &NotifierService::send_mails_again);
@@ -407,6 +409,14 @@ Task<Response> NotifierService::describe_outbox(const JSONRequest& request) {
         const bool has_trouble = !trouble.empty() && outbox["waiting"] != 0;
         outbox["trouble"] = has_trouble ? nlohmann::json(trouble) : nlohmann::json();
         return JSONResponse(200, outbox);
+    });
+}
+
+Task<Response> NotifierService::list_unsent_mails(const JSONRequest& request) {
+    require_from_service(request);
+    const auto sale_id = static_cast<std::uint64_t>(id_in(request, "sale_id", "sale not found"));
+    return answer_from_disk(request, [&store = store_, sale_id] {
+        return JSONResponse(200, store.mails().describe_unsent(sale_id));
     });
 }
 

@@ -61,6 +61,7 @@ class NotifierService : public JSONRequestHandler {
     Task<Response> send_again(const JSONRequest& request);
     Task<Response> send_again_since(const JSONRequest& request);
     Task<Response> describe_outbox(const JSONRequest& request);
+    Task<Response> list_unsent_mails(const JSONRequest& request);
     Task<Response> change_outbox(JSONRequest request);
     Task<Response> send_mails_again(JSONRequest request);
 

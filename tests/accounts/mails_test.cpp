@@ -63,14 +63,19 @@ TEST_CASE("a paid ticket thanks first and says when and where, in each language"
     }
 }
 
-// The texts of the cells in the tables of a mail, with a line for each row.
+// The texts of the cells in the tables of a mail, with a line for each row. A note is in brackets.
 std::string cells_of(const Mail& mail) {
     const std::string start = R"(<td style="padding:8px 0)";
     std::string cells;
     for (auto at = mail.html.find(start); at != std::string::npos; at = mail.html.find(start, at)) {
         at = mail.html.find('>', at) + 1;
-        const auto end = mail.html.find('<', at);
+        auto end = mail.html.find('<', at);
         cells += mail.html.substr(at, end - at);
+        if (mail.html.compare(end, 4, "<div") == 0) {
+            at = mail.html.find('>', end) + 1;
+            end = mail.html.find('<', at);
+            cells += " [" + mail.html.substr(at, end - at) + ']';
+        }
         cells += mail.html.compare(end, 10, "</td></tr>") == 0 ? "\n" : "|";
     }
     return cells;
@@ -84,13 +89,13 @@ TEST_CASE("a bill is a table in HTML, and has a line for each row in plain text"
          "tax_percent": 19}]}})");
     const Mail mail = card_mail(head_for("en"), Notice::Kind::charge_succeeded, paper, "LINK");
     CHECK(cells_of(mail) ==
-          "Lot 4, &lt;td&gt;|tax 19 %|€100.00\nTax 19 % on €100.00||€19.00\nTotal||€119.00\n"
-          "Paid in this sale||€100.00\nOpen balance||€19.00\n");
+          "Lot 4, &lt;td&gt; [tax 19 %]|€100.00\nTax 19 % on €100.00|€19.00\nTotal|€119.00\n"
+          "Paid in this sale|€100.00\nOpen balance|€19.00\n");
     CHECK(mail.text.find("Lot 4, <td>: €100.00 (tax 19 %)\nTax 19 % on €100.00: €19.00\n"
                          "Total: €119.00\n") != std::string::npos);
 }
 
-TEST_CASE("a gift receipt has columns for the payment, the value and the gift") {
+TEST_CASE("a gift receipt has two columns, and does not call a price without tax a payment") {
     const nlohmann::json receipt = parse_json(R"({"currency": "EUR", "sale_name": "Gala",
         "date": "2027-01-09", "house": {}, "discount": 0, "gift": 160,
         "goods_or_services": true, "lines": [
@@ -98,10 +103,11 @@ TEST_CASE("a gift receipt has columns for the payment, the value and the gift") 
         {"kind": "gift", "text": "Library", "amount": 150, "value": null, "gift": 150}]})");
     const Mail mail = gift_receipts_mail(head_for("en"), {receipt}, "LINK", "");
     CHECK(cells_of(mail) ==
-          "|Paid|Value|Gift\nOrder, Dinner|€50.00|€40.00|€10.00\nGift, Library|€150.00||€150.00\n"
-          "Your gift|||€160.00\n");
-    CHECK(mail.text.find("Order, Dinner\n  Paid: €50.00\n  Value: €40.00\n  Gift: €10.00\n") !=
-          std::string::npos);
+          "Order, Dinner [Price without tax: €50.00; Value: €40.00]|€10.00\n"
+          "Gift, Library|€150.00\nYour gift|€160.00\n");
+    CHECK(mail.text.find("Paid") == std::string::npos);
+    CHECK(mail.text.find("Order, Dinner\n  Price without tax: €50.00; Value: €40.00\n"
+                         "  Gift: €10.00\n") != std::string::npos);
 }
 
 TEST_CASE("a mailed code stands alone") {
@@ -121,6 +127,7 @@ TEST_CASE("replies go to the first mail address in the house's contact") {
           "<office@school.example>");
     CHECK(reply_to("Write (to@school.example).\r\nBcc: x@y.example") == "<to@school.example>");
     CHECK(reply_to("@hillschool, desk@hall, https://social.example/@hill.school").empty());
+    CHECK(reply_to("www.tiktok.com/@riverside.gala, desk@river.example") == "<desk@river.example>");
 }
 
 TEST_CASE("a winner is thanked once for each sale") {

@@ -25,7 +25,7 @@ gavel_unit_test(sale_test
           sales_test.cpp corrections_test.cpp invoices_test.cpp sale_properties_test.cpp
           lot_fields_test.cpp secret_amounts_test.cpp merging_test.cpp persons_test.cpp
           gift_receipts_test.cpp reductions_test.cpp guests_test.cpp corrected_gifts_test.cpp
-          event_mails_test.cpp paid_lots_test.cpp undoing_test.cpp included_tax_test.cpp
+          event_mails_test.cpp paid_bills_test.cpp paid_lots_test.cpp undoing_test.cpp included_tax_test.cpp
           raised_test.cpp catalogue_changes_test.cpp
           live_editions_test.cpp outcome_cases_test.cpp presentation_test.cpp seats_test.cpp
           dishonest_house_test.cpp copies_test.cpp restore_wait_test.cpp delivery_test.cpp

@@ -79,7 +79,10 @@ struct CardBook : SaleBook {
     Texts announced() const {
         Texts all;
         for (const auto& queued : book.messages().all()) {
-            if (queued.kind < Notice::Kind::refund_recorded) continue;
+            if (queued.kind < Notice::Kind::refund_recorded ||
+                queued.kind == Notice::Kind::payment_received) {
+                continue;
+            }
             const std::int64_t amount = queued.invoices.at(0).units / money(1).units;
             all.push_back(std::string(to_string(queued.kind)) + ' ' + std::to_string(amount));
             if (!queued.provider_id.empty()) all.back() += ' ' + queued.provider_id;

@@ -144,7 +144,9 @@ TEST_CASE("merging: a ledger that was in the archive follows when it comes back"
     b.done(steer(id, SaleStep::open));
     b.done(award(b.done(lot_of(id)), "#2", 50));
     b.done(steer(id, SaleStep::close));
+    b.rules_version = Command::rules_of_0_8 - 1;  // so that the paid bill is not issued
     b.done({.action = RecordPayment{id, "#2", money(50).units}});
+    b.rules_version = format_version;
     b.now_us += 30 * 86'400 * second_us;
     const LeftAuction ledger = b.apply(set("any", "command")).left.back();
     REQUIRE(b.sale_at(id).has_archived_ledger());

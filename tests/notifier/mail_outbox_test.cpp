@@ -209,6 +209,29 @@ TEST_CASE("a payment shares a mail with its invoice and gift receipt, but only i
     CHECK(outbox.mails.counts().waiting == 0);
 }
 
+TEST_CASE("the desk sees a guest's newest invitation and bill until the server has accepted them") {
+    using Kind = Notice::Kind;
+    Outbox outbox;
+    const auto unsent = [&outbox](std::uint64_t sale_id) {
+        const nlohmann::json list = outbox.mails.describe_unsent(sale_id);
+        std::string text;
+        for (const auto& mail : list.at("mails")) {
+            text += mail.value("about", "") + ' ' + mail.value("status", "") + ", ";
+        }
+        return text;
+    };
+    outbox.queue(2, 7, {Kind::invitation, Kind::invoice_issued});
+    CHECK(unsent(7) == "invitation pending, bill pending, ");
+    for (auto due = outbox.due(); !due.empty(); due = outbox.due()) {
+        outbox.mails.record({{due.front(), {Outbox::Result::refused}, Outbox::later_us}});
+    }
+    CHECK(unsent(7) == "invitation failed, bill failed, ");
+    CHECK(unsent(8).empty());
+    outbox.queue(3, 0, {Kind::unpaid});
+    outbox.deliver();
+    CHECK(unsent(7) == "invitation failed, ");
+}
+
 TEST_CASE("two purchases and two documents of one kind have mails of their own") {
     using Kind = Notice::Kind;
     Outbox outbox;

@@ -73,6 +73,7 @@ bool can_be_turned_off(Notice::Kind kind) {
         case Kind::parcel_sent:
         case Kind::purchase_placed:
         case Kind::tickets_refunded:
+        case Kind::payment_received:
         case Kind::payment_undone:
         case Kind::refund_corrected:
         case Kind::ticket:
@@ -116,7 +117,7 @@ Draft::Draft(Directory& directory, const json& request, bool is_push)
             read_subject(stored.at("auction_id"), text_member(stored, "reason"), notice);
             if (notice.is_about_invoice()) {
                 sales_.insert(notice.sale_id);
-                numbers_.insert(notice.number);
+                numbers_.insert(notice.undone ? notice.undone->id : notice.number);
                 sum_ = {stored.value("amount_units", std::int64_t{0})};
             } else {
                 amounts_[notice.auction_id] = {stored.at("amount_units")};
@@ -143,6 +144,7 @@ Task<> Draft::collect(Holder holder) {
 Task<> Draft::read_own_content() {
     if (Notice::is_about_event(kind_)) return read_event();
     if (Notice::is_about_card(kind_)) return read_card_payment();
+    if (Notice::is_about_payment(kind_)) return read_payment();
     if (kind_ == Notice::Kind::unpaid) return read_debts();
     if (kind_ == Notice::Kind::invoice_issued) return read_invoices();
     if (kind_ == Notice::Kind::gift_receipt) return read_gift_receipts();
@@ -177,6 +179,9 @@ Mail Draft::own_mail(const Letterhead& head, const std::string& link_secret, std
     }
     if (Notice::is_about_card(kind_)) {
         return card_mail(head, kind_, papers_.front(), link_secret, enclosure);
+    }
+    if (Notice::is_about_payment(kind_)) {
+        return bill_payment_mail(head, papers_.front(), link_secret, enclosure);
     }
     if (kind_ == Notice::Kind::invoice_issued) {
         return invoices_mail(head, papers_, link_secret, key, enclosure);
@@ -425,20 +430,42 @@ Task<> Draft::read_event() {
     }
 }
 
-// A merge may have moved the parcel to the invoice of the buyer's holder.
-Task<> Draft::read_parcel() {
-    if (sales_.empty()) co_return;
-    for (AccountNumber buyer = addressed_;; buyer = holder_.account) {
+Task<std::vector<json>> Draft::read_own_invoices() {
+    std::vector<json> invoices;
+    if (sales_.empty()) co_return invoices;
+    const std::set<AccountNumber> buyers{addressed_, holder_.account};
+    for (const AccountNumber buyer : buyers) {
         const std::string path = invoice_path(*sales_.begin(), buyer);
         const json answer = co_await directory_.get(path + query_for(holder_));
-        const json& invoice = answer.at("invoice");
+        invoices.push_back(answer.at("invoice"));
+    }
+    co_return invoices;
+}
+
+// A payment that was undone meanwhile is not confirmed. The undo of a refund or a payout finds no
+// payment here.
+Task<> Draft::read_payment() {
+    const std::vector<json> invoices = co_await read_own_invoices();
+    for (const json& invoice : invoices) {
+        for (const json& payment : invoice.at("payments")) {
+            if (text_member(payment, "id") == std::to_string(*numbers_.begin()) &&
+                payment.at("amount") > 0 &&
+                payment.contains("undone") == (kind_ == Notice::Kind::payment_undone)) {
+                papers_.push_back({{"invoice", invoice}, {"payment", payment}});
+            }
+        }
+    }
+}
+
+Task<> Draft::read_parcel() {
+    const std::vector<json> invoices = co_await read_own_invoices();
+    for (const json& invoice : invoices) {
         for (json parcel :
              invoice.value("delivery", json::object()).value("parcels", json::array())) {
             if (text_member(parcel, "id") != std::to_string(*numbers_.begin())) continue;
             parcel["sale_name"] = invoice.at("sale_name");
             papers_.push_back(std::move(parcel));
         }
-        if (!papers_.empty() || buyer == holder_.account) co_return;
     }
 }
 

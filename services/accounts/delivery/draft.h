@@ -68,6 +68,10 @@ class Draft {
     Task<> read_gift_receipts();
     Task<> read_card_payment();
     Task<> read_event();
+    // The invoices of the addressed account and of its holder, to which a merge may have moved a
+    // payment or a parcel.
+    Task<std::vector<nlohmann::json>> read_own_invoices();
+    Task<> read_payment();
     Task<> read_parcel();
     Task<> read_invitation();
 

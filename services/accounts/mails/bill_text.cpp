@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cmath>
 #include <nlohmann/json.hpp>
-#include <vector>
 
 #include "common/base/currency.h"
 #include "common/base/json.h"
@@ -20,15 +19,10 @@ bool has_tax(const nlohmann::json& document) {
 }
 
 // Each line of a document with tax shows its rate.
-std::size_t columns_of(const nlohmann::json& document) {
-    return has_tax(document) ? 3 : 2;
-}
-
 MailText charges_text(const Letterhead& head, const nlohmann::json& invoice,
                       const nlohmann::json& document) {
     const auto sum = [&](const nlohmann::json& of) { return sum_text(head, invoice, of); };
     const bool is_taxed = has_tax(document);
-    const std::size_t columns = columns_of(document);
     MailText text;
     for (const auto& line : document.at("lines")) {
         std::string what = line_text(head, line);
@@ -48,16 +42,11 @@ MailText charges_text(const Letterhead& head, const nlohmann::json& invoice,
             "line.taxRate", {{"percent", format_number(head.locale, line.at("tax_percent"))}});
         const std::string plain =
             head.say("line.taxedAmount", {{"line", what}, {"amount", amount}, {"rate", rate}});
-        text += MailText({MailText::Kind::row, plain + '\n', {what, rate, amount}});
+        text += MailText({MailText::Kind::row, plain + '\n', what, amount, rate});
     }
-    for (const auto& rate : is_taxed ? document.at("taxes") : nlohmann::json::array()) {
-        const std::string label =
-            head.say("sum.tax", {{"percent", format_number(head.locale, rate.at("percent"))},
-                                 {"net", sum(rate.at("net"))}});
-        text += sum_row(head, label, sum(rate.at("tax")), columns);
-    }
-    text += sum_row(head, head.say("sum.total"), sum(document.at("total")), columns,
-                    MailText::Kind::total_row);
+    if (is_taxed) text += tax_rows(head, invoice, document.at("taxes"));
+    text +=
+        sum_row(head, head.say("sum.total"), sum(document.at("total")), MailText::Kind::total_row);
     if (document.value("tax_exempt", false)) text += own_line(head.say("document.exempt"));
     return text + own_line(text_member(document, "exemption"));
 }
@@ -73,12 +62,21 @@ std::string fact_line(const Letterhead& head, const char* key, const std::string
 }
 
 MailText sum_row(const Letterhead& head, const std::string& label, const std::string& amount,
-                 std::size_t columns, MailText::Kind kind) {
-    std::vector<std::string> cells(columns);
-    cells.front() = label;
-    cells.back() = amount;
-    return MailText(
-        {kind, head.say("line.amount", {{"line", label}, {"amount", amount}}) + '\n', cells});
+                 MailText::Kind kind) {
+    const std::string plain = head.say("line.amount", {{"line", label}, {"amount", amount}});
+    return MailText({kind, plain + '\n', label, amount});
+}
+
+MailText tax_rows(const Letterhead& head, const nlohmann::json& invoice,
+                  const nlohmann::json& taxes) {
+    MailText text;
+    for (const auto& rate : taxes) {
+        const std::string label =
+            head.say("sum.tax", {{"percent", format_number(head.locale, rate.at("percent"))},
+                                 {"net", sum_text(head, invoice, rate.at("net"))}});
+        text += sum_row(head, label, sum_text(head, invoice, rate.at("tax")));
+    }
+    return text;
 }
 
 std::string sum_text(const Letterhead& head, const nlohmann::json& invoice,
@@ -110,8 +108,7 @@ std::string line_text(const Letterhead& head, const nlohmann::json& line) {
 MailText bill_text(const Letterhead& head, const nlohmann::json& invoice,
                    const nlohmann::json& charges) {
     const auto row = [&](const char* key, const char* member, MailText::Kind kind) {
-        return sum_row(head, head.say(key), sum_text(head, invoice, invoice.at(member)),
-                       columns_of(charges), kind);
+        return sum_row(head, head.say(key), sum_text(head, invoice, invoice.at(member)), kind);
     };
     MailText text = charges_text(head, invoice, charges) + "\n";
     if (invoice.at("paid") != 0) text += row("sum.paid", "paid", MailText::Kind::row);

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstddef>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
@@ -14,9 +13,11 @@ namespace gavel::accounts {
 std::string own_line(const std::string& value);
 std::string fact_line(const Letterhead& head, const char* key, const std::string& value);
 
-// A row with an amount in its last cell. `columns` is the number of cells in each row of its table.
 MailText sum_row(const Letterhead& head, const std::string& label, const std::string& amount,
-                 std::size_t columns = 2, MailText::Kind kind = MailText::Kind::row);
+                 MailText::Kind kind = MailText::Kind::row);
+// A row for each rate in `taxes`, in the currency of the invoice or sale.
+MailText tax_rows(const Letterhead& head, const nlohmann::json& invoice,
+                  const nlohmann::json& taxes);
 
 // An amount of the invoice or receipt, in its currency.
 std::string sum_text(const Letterhead& head, const nlohmann::json& invoice,

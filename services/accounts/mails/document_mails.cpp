@@ -1,4 +1,4 @@
-// The mails about invoices, gift receipts and parcels (mails.h).
+// The mails about invoices, payments, gift receipts and parcels (mails.h).
 
 #include <nlohmann/json.hpp>
 
@@ -82,15 +82,23 @@ std::string goods_text(const Letterhead& head, const nlohmann::json& receipt) {
         head.say(receipt.at("goods_or_services") == false ? "receipt.noGoods" : "receipt.goods"));
 }
 
-// `cells`: what it was for, the amount paid, the value received, and the gift.
-MailText gift_row(const Letterhead& head, const std::vector<std::string>& cells) {
-    const auto named = [&](const char* key, const std::string& amount) {
-        return "  " + sum_row(head, head.say(key), amount).plain();
+// The row's amount is the gift. Its price and the value received are named if they explain that.
+MailText gift_row(const Letterhead& head, const nlohmann::json& receipt,
+                  const nlohmann::json& line) {
+    const auto sum = [&](const char* member) { return sum_text(head, receipt, line.at(member)); };
+    const auto named = [&](const char* key, const char* member) {
+        return head.say("line.amount", {{"line", head.say(key)}, {"amount", sum(member)}});
     };
-    const std::string plain = cells[0] + '\n' + named("receipt.paid", cells[1]) +
-                              (cells[2].empty() ? "" : named("receipt.value", cells[2])) +
-                              named("receipt.gift", cells[3]);
-    return MailText({MailText::Kind::row, plain, cells});
+    const std::string day = day_text(head, line, "date");
+    const std::string label = (day.empty() ? "" : day + ", ") + line_text(head, line);
+    std::string note;
+    if (line.at("amount") != line.at("gift")) note = named("receipt.price", "amount");
+    if (line.at("value").is_number() && line["value"] > 0) {
+        note += (note.empty() ? "" : "; ") + named("receipt.value", "value");
+    }
+    const std::string plain = label + '\n' + (note.empty() ? "" : "  " + note + '\n') + "  " +
+                              named("receipt.gift", "gift") + '\n';
+    return MailText({MailText::Kind::row, plain, label, sum("gift"), note});
 }
 
 MailText gift_receipt_text(const Letterhead& head, const nlohmann::json& receipt) {
@@ -104,21 +112,12 @@ MailText gift_receipt_text(const Letterhead& head, const nlohmann::json& receipt
     text += fact_line(head, "fact.replacedBy", text_member(receipt, "replaced_by"));
     text += '\n' + party_text(head, receipt.at("house")) + '\n' + party_text(head, receipt) + '\n';
     if (receipt.at("lines").empty()) return text + own_line(head.say("receipt.noGift"));
-    const std::vector<std::string> headings{"", head.say("receipt.paid"), head.say("receipt.value"),
-                                            head.say("receipt.gift")};
-    text += MailText({MailText::Kind::heading_row, "", headings});
-    for (const auto& line : receipt.at("lines")) {
-        const std::string day = day_text(head, line, "date");
-        const double value = line.at("value").is_null() ? 0 : line["value"].get<double>();
-        text += gift_row(
-            head, {(day.empty() ? "" : day + ", ") + line_text(head, line), sum(line.at("amount")),
-                   value > 0 ? sum(value) : "", sum(line.at("gift"))});
-    }
+    text += head.say("receipt.part") + "\n\n";
+    for (const auto& line : receipt.at("lines")) text += gift_row(head, receipt, line);
     if (receipt.at("discount") != 0) {
-        text += sum_row(head, head.say("sum.discount"), sum(receipt["discount"]), headings.size());
+        text += sum_row(head, head.say("sum.discount"), sum(-receipt["discount"].get<double>()));
     }
-    text += sum_row(head, head.say("sum.gift"), sum(receipt.at("gift")), headings.size(),
-                    MailText::Kind::total_row);
+    text += sum_row(head, head.say("sum.gift"), sum(receipt.at("gift")), MailText::Kind::total_row);
     const std::string thanks = text_member(receipt, "text");
     return text + (thanks.empty() ? "" : '\n' + thanks + '\n') + "\n" + goods_text(head, receipt);
 }
@@ -130,12 +129,28 @@ std::string thanks_text(const Letterhead& head, const nlohmann::json& paper, boo
            "\n\n";
 }
 
+// `paper` is as for bill_payment_mail().
+std::string about_payment(const Letterhead& head, const char* key, const nlohmann::json& paper) {
+    const nlohmann::json& invoice = paper.at("invoice");
+    const nlohmann::json& payment = paper.at("payment");
+    return head.say(key, {{"house", head.house},
+                          {"sale", text_member(invoice, "sale_name")},
+                          {"amount", sum_text(head, invoice, payment.at("amount"))},
+                          {"method", text_member(payment, "method")}});
+}
+
 }  // namespace
 
 void Enclosure::add(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper) {
-    const bool is_invoice = kind == Notice::Kind::invoice_issued;
-    has_invoice |= is_invoice;
-    text += "\n" + (is_invoice ? invoice_text(head, paper) : gift_receipt_text(head, paper));
+    text += "\n";
+    if (kind == Notice::Kind::invoice_issued) {
+        has_invoice = true;
+        text += invoice_text(head, paper);
+    } else if (kind == Notice::Kind::gift_receipt) {
+        text += gift_receipt_text(head, paper);
+    } else {
+        text += about_payment(head, "payment.received", paper) + '\n';
+    }
 }
 
 MailButton invoices_button(const Letterhead& head, const std::string& link_secret) {
@@ -212,6 +227,20 @@ Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& 
     if (has_failed) button = {head.say("link.pay"), head.say("button.pay"), button.place};
     button.about = text + "\n" + button.about;
     return head.button_mail(std::move(subject), button);
+}
+
+// A guest who has paid a part may be paying the rest at this moment, so her mail names no balance.
+Mail bill_payment_mail(const Letterhead& head, const nlohmann::json& paper,
+                       const std::string& link_secret, const Enclosure& enclosure) {
+    const nlohmann::json& invoice = paper.at("invoice");
+    const bool is_undone = paper.at("payment").contains("undone");
+    MailText text =
+        about_payment(head, is_undone ? "payment.undone" : "payment.received", paper) + '\n';
+    const bool shows_bill = is_undone ? !invoice.at("lines").empty() : invoice.at("balance") <= 0;
+    if (shows_bill && !enclosure.has_invoice) text += "\n" + bill_text(head, invoice, invoice);
+    const char* const subject = is_undone ? "payment.undoneSubject" : "card.orderPaidSubject";
+    return head.payment_mail(about_payment(head, subject, paper), text + enclosure.text, "",
+                             invoices_button(head, link_secret), "");
 }
 
 Mail parcel_mail(const Letterhead& head, const std::vector<nlohmann::json>& parcels,

@@ -88,10 +88,12 @@ class EventMailWriter {
             }
         }
         for (const std::string& line : lines) text += normalize_name(line) + '\n';
-        if (is_paid_by_card()) return text;
+        const nlohmann::json taxes = letter_.facts.value("taxes", nlohmann::json::array());
+        if (is_paid_by_card() && taxes.empty()) return text;
         const Money total{letter_.facts.at("total_units")};
         if (total.units == 0) return text + say("ticket.free") + '\n';
-        return text + sum_row(head_, say("sum.total"), amount(total)).plain();
+        return text + tax_rows(head_, letter_.sale, taxes).plain() +
+               sum_row(head_, say("sum.total"), amount(total)).plain();
     }
 
     std::string how_to_pay() const {

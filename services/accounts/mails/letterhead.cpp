@@ -16,6 +16,7 @@
 namespace gavel::accounts {
 namespace {
 
+// An address may contain a slash, but such a word is far more likely a link: example.com/@house.
 std::string first_address_in(const std::string& text) {
     std::istringstream words(text);
     for (std::string word; words >> word;) {
@@ -23,6 +24,7 @@ std::string first_address_in(const std::string& text) {
         if (word.starts_with("mailto:")) word.erase(0, word.find(':') + 1);
         word = word.substr(0, word.find('?'));
         word.erase(word.find_last_not_of(".,;:!>\")") + 1);
+        if (word.find('/') != std::string::npos) continue;
         if (is_mail_address(word) && word.find('.', word.find('@')) != std::string::npos)
             return word;
     }
@@ -130,8 +132,8 @@ Mail Letterhead::linked_mail(std::string subject, const MailText& text, const Ma
 // Returns false for a loopback address. Only a trial uses such an address, and its recipients open
 // their mails on this machine, where the links work.
 bool Letterhead::is_out_of_reach() const {
+    if (leads_to_own_machine(public_url)) return false;
     const std::string_view host = host_of_public_url(public_url);
-    if (host.starts_with("127.") || host == "::1") return false;
     return host.ends_with(".local") || (address_in(host) && !is_public(host));
 }
 

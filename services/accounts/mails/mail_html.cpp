@@ -25,19 +25,19 @@ std::string code_html(const std::string& code) {
                       escaped(code));
 }
 
-// The first cell says what the row is about, and the others have numbers.
+// A phone has room for two columns. A long word in the first one breaks, so that it cannot push the
+// amount off the screen; some mail clients know only one of the two properties for that.
 std::string row_html(const MailText::Part& row) {
-    std::string style = "padding:8px 0;border-bottom:1px solid #e2dfd6;vertical-align:top";
-    if (row.kind == MailText::Kind::heading_row) style += ";font-size:13px;color:#625e54";
-    if (row.kind == MailText::Kind::total_row) style += ";font-weight:bold";
-    std::string html = "<tr>";
-    for (const std::string& cell : row.cells) {
-        const bool is_first = &cell == &row.cells.front();
-        html.append(R"(<td style=")").append(style);
-        if (!is_first) html += ";padding-left:12px;text-align:right;white-space:nowrap";
-        html.append(R"(">)").append(escaped(cell)).append("</td>");
+    std::string cell =
+        R"(<td style="padding:8px 0;border-bottom:1px solid #e2dfd6;vertical-align:top)";
+    if (row.kind == MailText::Kind::total_row) cell += ";font-weight:bold";
+    std::string label = escaped(row.label);
+    if (!row.note.empty()) {
+        label += R"(<div style="font-size:13px;color:#625e54">)" + escaped(row.note) + "</div>";
     }
-    return html + "</tr>\n";
+    return "<tr>" + cell + R"(;overflow-wrap:anywhere;word-break:break-word">)" + label + "</td>" +
+           cell + R"(;padding-left:12px;text-align:right;white-space:nowrap">)" +
+           escaped(row.amount) + "</td></tr>\n";
 }
 
 // Rows share a table if only empty lines are between them.
@@ -57,7 +57,7 @@ std::string text_html(const MailText& text) {
         }
         // Titles of lots come from sellers, so a URL in a text does not become a link.
         const std::string block =
-            is_code ? code_html(part.cells.front()) : paragraphs_html(part.plain, Links::as_text);
+            is_code ? code_html(part.label) : paragraphs_html(part.plain, Links::as_text);
         if (!block.empty()) end_table();
         html += block;
     }

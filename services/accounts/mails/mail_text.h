@@ -10,12 +10,15 @@ namespace gavel::accounts {
 // the text, so users' text cannot imitate them. Pure.
 class MailText {
   public:
-    enum class Kind : std::uint8_t { words, code, heading_row, row, total_row };
+    enum class Kind : std::uint8_t { words, code, row, total_row };
 
     struct Part {
         Kind kind = Kind::words;
-        std::string plain;                    // for the mail's plain text
-        std::vector<std::string> cells = {};  // for its HTML; empty for words
+        std::string plain;  // for the mail's plain text
+        // For its HTML: the code, or what the row is about. Only a row has the other two.
+        std::string label = {};
+        std::string amount = {};
+        std::string note = {};  // in small print, below the label
     };
 
     MailText() = default;

@@ -135,6 +135,7 @@ std::string sentence_about(const Letterhead& head, Kind kind, const MailedLot& l
         case Kind::parcel_sent:
         case Kind::purchase_placed:
         case Kind::tickets_refunded:
+        case Kind::payment_received:
         case Kind::payment_undone:
         case Kind::refund_corrected:
         case Kind::ticket:
@@ -179,6 +180,7 @@ std::string subject_about(const Letterhead& head, Kind kind, const std::vector<M
         case Kind::parcel_sent:
         case Kind::purchase_placed:
         case Kind::tickets_refunded:
+        case Kind::payment_received:
         case Kind::payment_undone:
         case Kind::refund_corrected:
         case Kind::ticket:
@@ -210,7 +212,7 @@ Mail sign_in_mail(const Letterhead& head, const std::string& link_secret, Accoun
     MailText about_code;
     if (!code.empty()) {
         about_code = head.say("signIn.code") + "\n\n" +
-                     MailText({MailText::Kind::code, code + "\n\n", {code}}) +
+                     MailText({MailText::Kind::code, code + "\n\n", code}) +
                      head.say("signIn.aboutCode") + "\n\n";
     }
     const std::string about_link =

@@ -68,7 +68,8 @@ Mail lots_mail(const Letterhead& head, Notice::Kind kind, const std::vector<Mail
 
 // The documents of a payment, which follow the mail's own text.
 struct Enclosure {
-    // `paper` is an invoice for the kind `invoice_issued`, and otherwise a gift receipt.
+    // `paper` is an invoice for the kind `invoice_issued`, a gift receipt for `gift_receipt`, and
+    // otherwise as for bill_payment_mail().
     void add(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper);
 
     MailText text;
@@ -90,7 +91,12 @@ Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json
 Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper,
                const std::string& link_secret, const Enclosure& enclosure = {});
 
-// The same for one parcel of an invoice's `delivery`, with the invoice's `sale_name`.
+// Confirms a payment, or corrects that if the payment was undone. `paper` has the buyer's
+// `invoice`, and the `payment` among its entries.
+Mail bill_payment_mail(const Letterhead& head, const nlohmann::json& paper,
+                       const std::string& link_secret, const Enclosure& enclosure = {});
+
+// Like invoices_mail(), for one parcel of an invoice's `delivery`, with the invoice's `sale_name`.
 Mail parcel_mail(const Letterhead& head, const std::vector<nlohmann::json>& parcels,
                  const std::string& link_secret, const std::string& unsubscribe_key);
 

@@ -1,7 +1,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,12 +27,15 @@ class AwaitedMails {
                  const std::vector<MailStore::Waiting>& stored);
 
     bool is_full() const { return mailer_.awaited() >= limits::max_waiting_mails; }
-    // Sets the id. REQUIRES: mail.awaited_until_us is set
-    void send(Mail mail);
+    // Sets the id. A page accepts only the code that it has asked for last, so a mail with a code
+    // replaces the one that still waits for the same address.
+    // REQUIRES: mail.awaited_until_us is set
+    void send(Mail mail, bool has_code = false);
     bool has_server() const { return mailer_.has_server(); }
     void append_to(MetricsPage& page) const;
 
   private:
+    void begin(Mail mail, bool has_code);
     Task<> deliver(Mail mail);
     void forget(const std::string& id);
 
@@ -38,6 +43,8 @@ class AwaitedMails {
     AccountsDisk& disk_;
     Mailer& mailer_;
     const Sealer sealer_;
+    std::map<std::string, std::string> codes_;  // the id of the waiting mail, by email_identity()
+    std::set<std::string> replaced_;            // ids whose deliver() has not ended yet
     std::uint64_t given_up_ = 0;
     Tasks tasks_;
 };

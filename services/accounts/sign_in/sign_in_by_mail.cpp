@@ -93,7 +93,7 @@ Task<Response> SignInHandler::mail_link(JSONRequest request) {
                                  text_member(made, "code"));
         mail.to = link.email;
         mail.awaited_until_us = link.expires_us;
-        parts_.mails.send(std::move(mail));
+        parts_.mails.send(std::move(mail), with_code);
     } else if (with_code) {
         // The answer must not reveal that others have requested links to this address.
         made = co_await make_code(mailbox, link.account, "");

@@ -8,8 +8,10 @@
 #include "common/base/json.h"
 #include "common/formats/calendar.h"
 #include "common/http/client/forwarding.h"
+#include "common/http/server/page_request.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
+#include "services/contract/public_url.h"
 #include "services/contract/sale_calendar.h"
 #include "services/gateway/requests/answer_links.h"
 #include "services/gateway/requests/request_parts.h"
@@ -84,6 +86,14 @@ std::string with_failed_mails(const std::string& open_work, const Response& outb
     });
     if (count > 0) work["open_work"].push_back({{"kind", "failed_mail"}, {"count", count}});
     return json_text(work);
+}
+
+bool invites_anybody(const JSONRequest& request) {
+    const nlohmann::json body = try_parse_json(request.body());
+    if (!body.contains("guests") || !body["guests"].is_array()) return false;
+    return std::ranges::any_of(body["guests"], [](const nlohmann::json& guest) {
+        return guest.contains("invite") && guest["invite"] == true;
+    });
 }
 
 }  // namespace
@@ -178,6 +188,27 @@ Task<Response> RelayAPI::read_restore(JSONRequest request) {
 
 Task<Response> RelayAPI::read_outbox(const JSONRequest& request) {
     return pass_on(listed(notifier_name), notifier_name, following(request, "GET", "/outbox"));
+}
+
+Task<Response> RelayAPI::read_unsent_mails(JSONRequest request, CallerCheck check) {
+    ServiceClient& notifier = listed(notifier_name);
+    co_await check;
+    const std::string path = path_after_api(request);
+    co_return not_to_be_stored(
+        co_await read_from_service(&notifier, notifier_name, path.c_str(), request));
+}
+
+// A developer can try a program's invitations on one machine, by setting such an address herself.
+Task<Response> RelayAPI::change_guests(JSONRequest request, CallerCheck check) {
+    const bool is_trial = parts_.is_url_set && !is_from_own_page(request);
+    if (is_trial || !leads_to_own_machine(parts_.public_url) || !invites_anybody(request)) {
+        co_return co_await write(request, std::move(check));
+    }
+    co_await check;
+    throw HTTPError({409, "local_address"},
+                    "nobody was invited, because the links would lead to " + parts_.public_url +
+                        ", which guests cannot open; choose the house's address on the page "
+                        "Setup, or set PUBLIC_URL");
 }
 
 void RelayAPI::read_page(const JSONRequest& request, const Responder& respond) {

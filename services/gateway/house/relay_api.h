@@ -29,6 +29,7 @@ class RelayAPI {
         WritePath& writes;
         std::string public_url;
         Host& host;
+        bool is_url_set = true;  // false: `public_url` is the default
     };
 
     explicit RelayAPI(const Parts& parts) : parts_(parts) {}
@@ -55,6 +56,10 @@ class RelayAPI {
     Task<Response> read_restore(JSONRequest request);
     // The notifier's outbox, whatever the method of the request is.
     Task<Response> read_outbox(const JSONRequest& request);
+    // The invitations and bills of a sale that the notifier has not sent.
+    Task<Response> read_unsent_mails(JSONRequest request, CallerCheck check);
+    // write() for a guest list. It refuses invitations whose links no guest could open.
+    Task<Response> change_guests(JSONRequest request, CallerCheck check);
     // read_linearizable() for a page of a list.
     void read_page(const JSONRequest& request, const Responder& respond);
     // A sale as a calendar file.

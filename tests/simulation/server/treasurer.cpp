@@ -259,9 +259,10 @@ void Treasurer::check(const std::string& online_sale) const {
             check_documents(invoice, charged_numbers);
     }
     house_numbers.insert(house_numbers.end(), charged_numbers.begin(), charged_numbers.end());
-    // A charge can take the next number before the answer to a skip says where the jump begins.
+    // A charge, or the close of a sale, can take the next number before the answer to a skip says
+    // where the jump begins.
     Jumps jumps = next_numbers_;
-    for (const std::uint64_t number : charged_numbers) {
+    for (const std::uint64_t number : house_numbers) {
         if (!skipped_through_.contains(number - 1)) continue;
         std::uint64_t before = 0;
         for (const std::uint64_t other : house_numbers) {

@@ -156,6 +156,9 @@ class ReceiptWriter {
         });
         out.flag("goods_or_services",
                  std::any_of(lines.begin(), lines.end(), std::mem_fn(&GiftLine::is_for_goods)));
+        Units amount = -receipt.gifts.discount;
+        for (const GiftLine& line : lines) amount += line.units;
+        out.units("amount", amount);
         out.units("discount", receipt.gifts.discount);
         out.units("gift", receipt.gifts.gift());
     }

@@ -62,17 +62,18 @@ std::int64_t InvoiceContext::last_request_us(const Sale& sale, const Party& buye
     auto& by_bidder = entry->second;
     if (is_new && is_known()) {
         for (const MessageTable::Messages& queued : book_->messages().all()) {
-            const std::int64_t unix_us = book_->public_clock().at(queued.time_us);
+            const Request request{queued.index, book_->public_clock().at(queued.time_us)};
             for (const AccountNumber reminded : queued.accounts) {
-                by_bidder[name_of_account(reminded)] = unix_us;
+                by_bidder[name_of_account(reminded)] = request;
             }
             const bool asks = queued.kind == Notice::Kind::invoice_issued ||
                               queued.kind == Notice::Kind::charge_failed;
             if (!asks || queued.sale_id != sale.id) continue;
-            for (const InvoiceMessage& one : queued.invoices) by_bidder[one.buyer] = unix_us;
+            for (const InvoiceMessage& one : queued.invoices) by_bidder[one.buyer] = request;
         }
     }
-    return by_bidder[buyer.bidder];
+    const Request& last = by_bidder[buyer.bidder];
+    return last.index >= sale.ledger.last_change_of(PartyId::of(buyer.bidder)) ? last.unix_us : 0;
 }
 
 std::vector<std::string> InvoiceContext::house_warnings() const {

@@ -50,19 +50,25 @@ class InvoiceContext {
     // The holder into which the party's account was merged; 0 if it was not merged.
     AccountNumber merged_into(const Party& party) const;
     const OpenLots& open_lots(const Sale& sale, const std::string& bidder) const;
-    // When a mail that asks the buyer to pay was last queued, in Unix time. Returns 0 if the book
-    // has no such message; it keeps them for limits::message_keep_us.
+    // When a mail that asks the buyer to pay was last queued, in Unix time. Returns 0 if her bill
+    // has changed since, or if the book has no such message; it keeps them for
+    // limits::message_keep_us.
     std::int64_t last_request_us(const Sale& sale, const Party& buyer) const;
     // A warning code for each detail that documents need and the house's profile lacks.
     std::vector<std::string> house_warnings() const;
 
   private:
+    struct Request {
+        std::uint64_t index = 0;
+        std::int64_t unix_us = 0;
+    };
+
     const AuctionBook* book_ = nullptr;
     PersonOf person_of_;
     std::string only_;
     CardModes card_modes_;
-    mutable std::map<SaleId, std::map<std::string, OpenLots>> open_lots_;     // by folded_name()
-    mutable std::map<SaleId, std::map<std::string, std::int64_t>> requests_;  // by bidder
+    mutable std::map<SaleId, std::map<std::string, OpenLots>> open_lots_;  // by folded_name()
+    mutable std::map<SaleId, std::map<std::string, Request>> requests_;    // by bidder
 };
 
 }  // namespace gavel::auction

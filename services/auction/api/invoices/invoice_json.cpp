@@ -205,7 +205,7 @@ void add_overview(SaleObject& invoice, const Sale& sale, const Party& buyer,
     out.number("uncollected_lots", std::ssize(lots_to_hand_over(sale, buyer)));
     out.flag("has_email", !text_member(context.present_person(buyer), "email").empty());
     const std::int64_t asked_us = context.last_request_us(sale, buyer);
-    if (asked_us != 0) out.time("asked_at", asked_us);
+    if (asked_us != 0 && position.total() > sum_of(buyer.payments)) out.time("asked_at", asked_us);
 }
 
 // `unbilled` is the part that is on no bill yet, and so in none of the report's other sums.

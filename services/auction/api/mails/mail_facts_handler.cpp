@@ -3,7 +3,9 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/json.h"
 #include "services/auction/api/house_tasks.h"
+#include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/api/mails/handlers.h"
 #include "services/auction/book/sums/allocation.h"
 #include "services/auction/book/sums/positions.h"
@@ -28,6 +30,13 @@ std::int64_t seats_on_lines(const Sale& sale, const std::vector<InvoiceLine>& li
         if (sale.items.at(order.item).details.admits) seats += order.standing_seats();
     }
     return seats;
+}
+
+// As an invoice has them.
+json taxes_in(const Sale& sale, const Charges& charges) {
+    std::string text;
+    SaleObject(text, sale).taxes(charges.taxes);
+    return parse_json(text).at("taxes");
 }
 
 // The facts about the standing orders that `is_meant` selects. A mail with a ticket states all
@@ -61,11 +70,13 @@ json order_facts(const Sale& sale, const MailedBills& bills, const auto& is_mean
                                                       sale.items.at(order.item).details.name);
         }
     }
-    const Units total = with_tax(lines, sale.details.currency.smallest_units()).total();
+    const Charges charges = with_tax(lines, sale.details.currency.smallest_units());
+    const Units total = charges.total();
     const auto is_gift = [](const InvoiceLine& line) { return line.kind == LineKind::gift; };
     return {{"lines", texts},
             {"gift_lines", gifts},
             {"seats", seats_on_lines(sale, lines) == 0 ? 0 : all_seats},
+            {"taxes", charges.tax() == 0 ? json::array() : taxes_in(sale, charges)},
             {"total_units", static_cast<std::int64_t>(total)},
             {"due_units",
              static_cast<std::int64_t>(std::max<Units>(std::min({balance, open, total}), 0))},

@@ -4,6 +4,7 @@
 
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/billing/changes.h"
+#include "services/auction/book/billing/invoices/paid_bills.h"
 #include "services/auction/book/billing/orders/standing_orders.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/refusals.h"
@@ -241,10 +242,10 @@ void AuctionBook::steer(Sale& sale, SaleStep step, const Command& command) {
     sale.state = state_after(step);
     sale.paused_us = step == SaleStep::pause ? time_us_ : 0;
     if (sale.state == SaleState::closed) sale.accepted.clear();
-    // An appeal that the desk has left on the projectors must not hide the thanks.
-    if (sale.state == SaleState::closed && sale.details.screen.show == ScreenChoice::Show::item &&
-        rules_version_ >= Command::rules_of_0_8) {
-        sale.details.screen = {};
+    if (sale.state == SaleState::closed && rules_version_ >= Command::rules_of_0_8) {
+        // An appeal that the desk has left on the projectors must not hide the thanks.
+        if (sale.details.screen.show == ScreenChoice::Show::item) sale.details.screen = {};
+        note_close(sale.ledger, last_index_);
     }
     const std::string by = command.caller.value_or("");
     std::size_t ends_before = 0;

@@ -9,6 +9,7 @@
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/billing/cards/assignment.h"
 #include "services/auction/book/billing/gift_receipts/gift_receipts.h"
+#include "services/auction/book/billing/invoices/paid_bills.h"
 #include "services/auction/book/billing/invoices/parcels.h"
 #include "services/auction/book/billing/invoices/payments.h"
 #include "services/auction/book/decisions/outcomes.h"
@@ -108,6 +109,7 @@ void AuctionBook::follow_ledgers(const Command& command) {
         }
         if (!sale.ledger.issues_receipts || !sale.ledger.is_changed_by(last_index_)) continue;
         follow_changes(*sales_.find_mutable(id), billing_context(command));
+        follow_payments(*sales_.find_mutable(id), billing_context(command));
     }
 }
 

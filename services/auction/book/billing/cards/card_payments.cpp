@@ -115,12 +115,9 @@ void take_payment(Sale* sale, const Checkout& checkout, const CardFact& fact,
     cards.note_payment(checkout.time_us, context.unix_us);
 }
 
-// After a restore, the invoice is left to the desk: the guest may have it already, and another
-// guest may have a document with the next number.
 void invoice_charge(Sale& sale, const Checkout& charge, const BillingContext& context) {
     if (context.rules_version < Command::rules_with_invoiced_charges || charge.is_found ||
-        context.records_found_money() || context.restore.is_waiting ||
-        context.restore.awaits_numbers) {
+        !may_issue_unasked(context)) {
         return;
     }
     const PartyId payer = PartyId::of(payer_of(sale, charge.start.party, context.accounts));

@@ -169,6 +169,11 @@ OutcomeCode issue_due(Sale& sale, const PartyId& id, const BillingContext& conte
     return decide(sale, IssueInvoices{sale.id, sale.ledger.party(id).bidder, side}, context).code;
 }
 
+bool may_issue_unasked(const BillingContext& context) {
+    return !context.records_found_money() && !context.restore.is_waiting &&
+           !context.restore.awaits_numbers;
+}
+
 Outcome decide(const SkipInvoiceNumbers& skip, const BillingContext& context) {
     context.billing.skip_through(skip.last);
     context.restore.awaits_numbers = false;
