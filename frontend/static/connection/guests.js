@@ -6,7 +6,7 @@ import { findPeople, isSureMatch } from '../state/people.js';
 import { texts } from '../texts/staff_texts.js';
 import { readDoor } from './door.js';
 import { readAccounts } from './reads.js';
-import { read, RequestError } from './requests.js';
+import { read, RequestError, reworded } from './requests.js';
 import { salePath, write } from './writes.js';
 
 /**
@@ -220,7 +220,8 @@ export async function nameAccount(account, name, onRetry) {
 export async function changeGuests(saleId, changes, onRetry) {
   for (let first = 0; first < changes.length; first += GUESTS_A_REQUEST) {
     await write('PATCH', `${salePath(saleId)}/guests`,
-      { guests: changes.slice(first, first + GUESTS_A_REQUEST) }, onRetry);
+      { guests: changes.slice(first, first + GUESTS_A_REQUEST) }, onRetry)
+      .catch(reworded({ local_address: texts.guests.localAddress }));
   }
 }
 

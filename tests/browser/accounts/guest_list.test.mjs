@@ -13,11 +13,12 @@ let browser;
 before(async () => { browser = await launchBrowser(); });
 after(() => browser?.close());
 
-function scenario(name, run, { withMail = false } = {}) {
+function scenario(name, run, { withMail = false, url = 'http://auction.lan:8080' } = {}) {
   test(name, { timeout: 90_000 * SLOWNESS }, async (t) => {
     const mails = withMail ? await MailServer.launch() : null;
     t.after(() => mails?.close());
-    const room = await GalaRoom.open(t, browser, 'en-GB', mails ? { MAIL_URL: mails.url } : {});
+    const room = await GalaRoom.open(t, browser, 'en-GB',
+      mails ? { MAIL_URL: mails.url, PUBLIC_URL: url } : {});
     room.at = (key) => `#/operators/sales/${room.sale.id}/${key}`;
     room.list = async (name, entry = {}) => {
       const guest = await room.operator.invite(name, null);
@@ -94,12 +95,38 @@ scenario('many guests get paddles, slips and invitations at once', async (room, 
   await desk.shows('dialog', 'Invite 1 guest', '2 guests have no e-mail address');
   await desk.confirm(words.invite);
   await mails.match('zoe@example.org', /Your paddle is 3/, 40_000 * SLOWNESS);
+  await desk.shows('.guest-table', words.invited);
 
   await desk.fill({ search: 'zoe@' });
   await expectCount(desk.part('.guest-table tbody tr'), 1);
   await desk.press('Check in: Zoe (Paddle 3)');
   await room.expectGuests('checked_in', [true, false, false]);
 }, { withMail: true });
+
+async function inviteZoe(room, words) {
+  const zoe = await room.list('Zoe');
+  await room.operator.request('PUT', `/api/accounts/${zoe.number}/email`,
+    { email: 'zoe@example.org' });
+  const desk = await room.visit('Cleo', 'clerk', room.at('guests'));
+  await desk.press(words.chooseAll);
+  await desk.press(words.invite);
+  await desk.press(words.invite, desk.dialog);
+  return desk;
+}
+
+scenario('an invitation that the mail server refuses is not delivered', async (room, words, mails) => {
+  room.server.allowFault(/refuses a mail: 552/, 'the server refuses every mail');
+  await mails.start({ refuses: true });
+  const desk = await inviteZoe(room, words);
+  await desk.shows('.guest-table', room.texts.mails.notDelivered);
+  assert.ok(!(await desk.part('.guest-table').textContent()).includes(words.invited));
+}, { withMail: true });
+
+scenario('nobody is invited while the links would lead to localhost', async (room, words) => {
+  const desk = await inviteZoe(room, words);
+  await desk.shows('dialog', words.localAddress);
+  await room.expectGuests('invited', [undefined]);
+}, { withMail: true, url: 'http://localhost:8080' });
 
 scenario('an operator corrects an address, and mails follow the guest’s language', async (
   room, words, mails,

@@ -86,5 +86,35 @@ test('the open bills', async (t) => {
     await expectEqual(() => mails.subjects('cai@example.org').length, 2);
     assert.equal(mails.subjects('bob@example.org').length, 1);
   });
+
+  await t.test('are still to be settled if the mail server refuses their mail', async () => {
+    room.server.allowFault(/refuses a mail: 552|takes no mails/, 'the server refuses every mail');
+    await mails.start({ refuses: true });
+    await room.operator.request('POST', '/api/settlement/reminders', { accounts: [cai.number] });
+    await otto.shows('.party-list', 'Cai', 'Not delivered');
+    await otto.shows('.open-bills', 'Mail 1 bill', '€200', '1 bill was mailed');
+    await otto.inspect('open-bills-refused');
+    await mails.start();
+    await settleOpenBills(otto, 'Mail 1 bill with a link to pay: €200');
+    await otto.shows('.open-bills', '2 bills were mailed');
+  });
+
+  await t.test('fit a phone in their mails, also with a long word', async () => {
+    const lot = await room.operator.createAuction({
+      sale_id: room.sale.id, name: 'Donaudampfschifffahrtsgesellschaftskapitänsmützenband',
+      starting_bid: 10, value: 50,
+    });
+    await cai.placeBid(lot.id, 1_250);
+    await room.operator.request('POST', `/api/auctions/${lot.id}/close`, {});
+    await room.api('POST', `invoices/${cai.number}/payments`, { amount: 1_450, method: 'cash' });
+    await mails.match('cai@example.org', /Your gift/);
+    const phone = await browser().newPage({ viewport: { width: 320, height: 640 } });
+    await phone.setContent(mails.htmls('cai@example.org').find((html) => html.includes('Your gift')));
+    const rows = await phone.locator('tr:has(> td[style*="nowrap"])').evaluateAll((all) => all.map(
+      ({ cells }) => [...cells].map((cell) => cell.getBoundingClientRect().toJSON())));
+    await phone.close();
+    assert.ok(rows.length >= 6);
+    for (const [label, amount] of rows) assert.ok(label.width >= 140 && amount.right <= 320);
+  });
   assert.deepEqual(room.problems, []);
 });

@@ -62,11 +62,16 @@ export class MailServer {
   }
 
   // The decoded plain texts of the mails to this address, oldest first.
-  texts(address) {
+  texts(address) { return this.#parts(address, /text\/plain.*?\n\r?\n(.*?)\n--\S/s); }
+
+  // The same for their HTML.
+  htmls(address) { return this.#parts(address, /text\/html.*?\n\r?\n(.*?)\n--\S/s); }
+
+  #parts(address, pattern) {
     return this.#output.split('MESSAGE FOLLOWS').filter((text) => text.includes(`To: <${address}>`))
       // Wrapped lines are joined first, since the rest of a link can begin like a boundary.
       .map((text) => text.replaceAll(/=\r?\n/g, ''))
-      .map((text) => /text\/plain.*?\n\r?\n(.*?)\n--\S/s.exec(text)?.[1] ?? '')
+      .map((text) => pattern.exec(text)?.[1] ?? '')
       .map((text) => decodeURIComponent(text.replaceAll('%', '%25').replaceAll('=', '%')));
   }
 

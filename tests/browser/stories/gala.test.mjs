@@ -255,7 +255,7 @@ async function readPapers(room, { ann, otto }) {
   await ann.page.reload();
   await ann.press(texts.items.receipt);
   // The quilt counts with 20, the gifts with 125 and the seats with 80.
-  const receipt = [texts.items.receiptSum({ paid: room.money(375), gift: room.money(225) }),
+  const receipt = [texts.items.receiptSum({ amount: room.money(375), gift: room.money(225) }),
     'Quilt',
     `${texts.invoice.gift}: A new roof`, `${texts.invoice.order}: 2 × Dinner`, 'Charity 4711.'];
   await ann.shows('dialog', ...receipt);

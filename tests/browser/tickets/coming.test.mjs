@@ -15,7 +15,8 @@ const [HOUR, DAY] = [3_600, 86_400];
 
 test('who is coming', async (t) => {
   const mails = await MailServer.launch();
-  const room = await GalaRoom.open(t, browser(), 'en-GB', { MAIL_URL: mails.url });
+  const room = await GalaRoom.open(t, browser(), 'en-GB',
+    { MAIL_URL: mails.url, PUBLIC_URL: 'http://auction.lan:8080' });
   t.after(() => mails.close());
   const { id } = room.sale;
   const edit = (fields) => room.operator.request('PATCH', `/api/sales/${id}`, fields);
@@ -68,7 +69,8 @@ test('who is coming', async (t) => {
     await mails.match(written.guests[0].email, /invites you/); // a mail to her would come first
     await desk.confirm('Take €50.00 and check in');
     await mails.match('ida@example.ogr', /This is paid/);
-    assert.equal(mails.texts('ida@example.ogr').length, 1);
+    await mails.match('ida@example.ogr', /has received €50.00/);
+    assert.equal(mails.texts('ida@example.ogr').length, 2);
   });
 
   await t.test('her ticket follows a corrected address, and can be sent again', async () => {

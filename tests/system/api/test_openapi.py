@@ -781,6 +781,12 @@ class Walk(SystemTest):
                              for mail in self.walk("GET", "/api/outbox", 200).json["mails"]),
                  10, "the winner's mail waits")
         self.walk("POST", "/api/outbox/retry", 200)
+        sale = self.ask("POST", "/api/sales", {"name": "Mailed", "currency": "EUR"}).json["sale"]["id"]
+        bill = f"/api/sales/{sale}/invoices/{winner.number}"
+        self.assert_answer(self.ask("POST", bill + "/lines", {"kind": "donation", "amount": 5}), 200)
+        self.assert_answer(self.ask("POST", bill + "/issue", {}), 200)
+        wait_for(lambda: self.walk("GET", "/api/sales/{sale_id}/unsent_mails", 200,
+                                   sale_id=sale).json["mails"], 10, "her invoice waits")
 
     def walk_setup(self) -> None:
         self.operator = setup_session(self.gavel)

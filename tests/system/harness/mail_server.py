@@ -14,7 +14,7 @@ import threading
 from collections import Counter
 from email.message import EmailMessage
 from pathlib import Path
-from typing import Sequence
+from typing import Literal, Sequence
 
 from .faults import watch
 from .gavel_process import die_with_the_test, free_port
@@ -22,27 +22,30 @@ from .http_client import HOST
 from .waiting import wait_for
 
 PYTHON = "/usr/bin/python3"  # the one that has the package
+Tls = Literal["offered", "required", "implicit"]
 
 
 class MailServer:
     """Runs until close()."""
 
-    def __init__(self, self_signed: bool = False) -> None:
-        """`self_signed`: it offers STARTTLS, with a certificate for relay.localhost."""
+    def __init__(self, tls: Tls | None = None) -> None:
+        """With `tls`, it has a self-signed certificate for relay.localhost. It offers or requires
+        STARTTLS, or begins each connection with TLS. In the last two cases it requires a login."""
+        self._scheme = "smtps" if tls == "implicit" else "smtp"
         self._port = free_port()
         self._folder = Path(tempfile.mkdtemp(prefix="gavel-mails-"))
         self._read: dict[str, tuple[int, str, EmailMessage]] = {}  # by file: number, recipient
         self._reading = threading.Lock()
         self._checked = 0  # the number of the last mail that new_lines() has seen
         self.set_rules()
-        if self_signed:
+        if tls:
             subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
                             "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=relay.localhost",
                             "-keyout", "key.pem", "-out", "certificate.pem"],
                            cwd=self._folder, check=True, capture_output=True)
         self._process = subprocess.Popen(
             [PYTHON, "-I", Path(__file__).with_name("smtp_program.py"), str(self._port),
-             self._folder], preexec_fn=die_with_the_test)
+             self._folder, tls or "none"], preexec_fn=die_with_the_test)
         wait_for(self._listens, 10, "the mail server listens")
         watch(self)
 
@@ -77,7 +80,7 @@ class MailServer:
 
     @property
     def url(self) -> str:
-        return f"smtp://{HOST}:{self._port}?from=auction@example.org"
+        return f"{self._scheme}://{HOST}:{self._port}?from=auction@example.org"
 
     @property
     def certificate(self) -> Path:

@@ -1,5 +1,5 @@
-"""The process of MailServer: smtp_program.py PORT FOLDER. It reads the server's rules from
-FOLDER/rules.json for each command, and offers STARTTLS if FOLDER/key.pem exists."""
+"""The process of MailServer: smtp_program.py PORT FOLDER TLS. It reads the server's rules from
+FOLDER/rules.json for each command. TLS is "none", or as for MailServer."""
 
 from __future__ import annotations
 
@@ -17,9 +17,10 @@ from aiosmtpd.smtp import SMTP, AuthResult
 
 
 class Handler(Mailbox):
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, is_implicit: bool) -> None:
         super().__init__(folder / "mails")
         self._folder = folder
+        self._is_implicit = is_implicit
         self._accepted = 0
 
     def _rules(self) -> dict:
@@ -80,22 +81,26 @@ class Handler(Mailbox):
         message = super().prepare_message(session, envelope)
         message["X-Number"] = str(self._accepted)
         message["X-Hello"] = session.host_name
-        message["X-Encrypted"] = "no" if session.ssl is None else "yes"
+        message["X-Encrypted"] = "yes" if session.ssl or self._is_implicit else "no"
         return message
 
 
-async def serve(port: int, folder: Path) -> None:
-    handler, tls = Handler(folder), None
-    if (folder / "key.pem").exists():
-        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        tls.load_cert_chain(folder / "certificate.pem", folder / "key.pem")
+async def serve(port: int, folder: Path, tls: str) -> None:
+    is_implicit = tls == "implicit"
+    handler, context = Handler(folder, is_implicit), None
+    if tls != "none":
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(folder / "certificate.pem", folder / "key.pem")
     server = await asyncio.get_running_loop().create_server(
-        lambda: SMTP(handler, hostname="relay.example.org", tls_context=tls,
-                     authenticator=handler.authenticate, auth_require_tls=False),
-        "127.0.0.1", port)
+        lambda: SMTP(handler, hostname="relay.example.org",
+                     tls_context=None if is_implicit else context,
+                     require_starttls=tls == "required", authenticator=handler.authenticate,
+                     auth_required=tls in ("required", "implicit"),
+                     auth_require_tls=tls == "required"),
+        "127.0.0.1", port, ssl=context if is_implicit else None)
     await server.serve_forever()
 
 
 if __name__ == "__main__":
     logging.disable(logging.WARNING)  # each login warns of a deprecation within aiosmtpd
-    asyncio.run(serve(int(sys.argv[1]), Path(sys.argv[2])))
+    asyncio.run(serve(int(sys.argv[1]), Path(sys.argv[2]), sys.argv[3]))

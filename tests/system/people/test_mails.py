@@ -15,7 +15,7 @@ from harness.command import run_gavel
 from harness.gavel_process import OPERATOR, ROOT, Platform
 from harness.health import wait_verdict
 from harness.machines import MachinesTest, ask_node, files_with, leader_of
-from harness.mail_server import MailServer, link_in, text_of
+from harness.mail_server import MailServer, Tls, link_in, text_of
 from harness.program import extended, main
 from harness.token_server import TokenServer
 from harness.waiting import wait_for
@@ -266,7 +266,7 @@ class Server(MailsTest):
 
     def test_a_local_relay_with_a_self_signed_certificate_gets_the_test_mail(self):
         self.server.close()
-        self.server = MailServer(self_signed=True)
+        self.server = MailServer("offered")
         gavel = self.machine()
         self.assertTrue(self.send_test_mail(gavel)["delivered"])
         mail = self.server.mail_to(ANN)
@@ -277,16 +277,65 @@ class Server(MailsTest):
             self.assert_answer(gavel.call(method, path, body, guest.headers), 403)
         self.assert_answer(gavel.call("POST", "/api/mails/test", {"email": "ann"}, OPERATOR), 400)
 
-    def test_ssl_cert_file_names_the_authority_of_the_server(self):
-        self.allow_fault("takes no mails: .*certificate", "one machine lacks the authority")
+    def check_server_with_tls_and_login(self, tls: Tls) -> None:
+        self.allow_fault("takes no mails: (.*certificate|535)", "the settings are wrong at first")
         self.server.close()
-        self.server = MailServer(self_signed=True)
-        self.server.set_rules(password="secret")
+        self.server = MailServer(tls)
+        self.server.set_rules(password="changed")
         # libcurl resolves this name to the loopback address, and Gavel checks its certificate.
+        url = self.server.url.replace("127.0.0.1", "house:p%40ss@relay.localhost")
+        doubting = self.machine({"MAIL_URL": url})
+        self.assertIn("certificate", self.send_test_mail(doubting)["result"])
+        doubting.stop()
+        gavel = self.machine({"MAIL_URL": url, "SSL_CERT_FILE": str(self.server.certificate)})
+        self.assertEqual(self.send_test_mail(gavel),
+                         {"delivered": False, "result": "535 5.7.8 The password is wrong"})
+        self.assertEqual(self.server.mails(), [])
+        self.server.set_rules(password="p@ss")
+        self.assertTrue(self.send_test_mail(gavel, BOB)["delivered"])
+        self.sell(gavel, "Vase", self.guest(gavel, ANN))
+        self.assertEqual(self.about(ANN, "Won: Vase")["X-Encrypted"], "yes")
+
+    def test_a_server_with_starttls_needs_a_trusted_certificate_and_the_right_password(self):
+        self.check_server_with_tls_and_login("required")
+
+    def test_a_server_with_implicit_tls_needs_a_trusted_certificate_and_the_right_password(self):
+        self.check_server_with_tls_and_login("implicit")
+
+    def test_a_password_is_not_sent_to_a_server_without_tls(self):
+        self.allow_fault("takes no mails", "the server has no TLS")
+        self.server.set_rules(password="secret")
         url = self.server.url.replace("127.0.0.1", "house:secret@relay.localhost")
-        self.assertIn("certificate", self.send_test_mail(self.machine({"MAIL_URL": url}))["result"])
-        trusting = self.machine({"MAIL_URL": url, "SSL_CERT_FILE": str(self.server.certificate)})
-        self.assertTrue(self.send_test_mail(trusting)["delivered"])
+        self.assertFalse(self.send_test_mail(self.machine({"MAIL_URL": url}))["delivered"])
+        self.assertEqual(self.server.mails(), [])
+
+    def test_of_two_codes_that_wait_for_the_server_only_the_newer_is_sent(self):
+        gavel = self.machine()
+        self.hold_mails()
+        for email in ANN, ANN, BOB:
+            asked = gavel.call("POST", "/api/sign_in", {"email": email, "with_code": True})
+            if email == ANN:
+                challenge = asked.json["challenge"]
+        wait_for(lambda: gavel.call("GET", "/api/mails/server", None, OPERATOR).json ==
+                 {"trouble": SLOW_DOWN, "sign_in_mails": 2}, 15, "two mails wait")
+        self.server.set_rules()
+        self.server.mail_to(BOB)
+        [code] = re.findall(r"Your code is:\s+(\d{8})", text_of(self.server.mail_to(ANN)))
+        proof = {"challenge": challenge, "code": code}
+        self.assert_answer(gavel.call("POST", "/api/sign_in", proof), 201)
+        self.assertEqual(len(self.server.mails_to(ANN)), 1)
+
+    def test_nobody_is_invited_while_the_house_has_no_address(self):
+        gavel = self.machine({"PUBLIC_URL": ""})
+        ann = self.guest(gavel, ANN)
+        sale = gavel.call("POST", "/api/sales", {"name": "Gala", "currency": "GBP"}, OPERATOR)
+        path = f"/api/sales/{sale.json['sale']['id']}/guests"
+        refused = gavel.call("PATCH", path, {"guests": [{"account": ann.number, "invite": True}]},
+                             OPERATOR)
+        self.assertEqual((refused.status, refused.code), (409, "local_address"))
+        self.assertIn("PUBLIC_URL", refused.text)
+        listed = gavel.call("PATCH", path, {"guests": [{"account": ann.number}]}, OPERATOR)
+        self.assertFalse(listed.json["guests"][0].get("invited"))
 
     def test_a_silent_server_does_not_hold_up_the_shutdown(self):
         for command, address in (("DATA", ANN), ("QUIT", BOB)):

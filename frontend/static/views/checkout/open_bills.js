@@ -3,8 +3,9 @@
 
 import { chargeCards, chargesPath } from '../../connection/charges.js';
 import { answerAt, Loader } from '../../connection/loader.js';
+import { mailStates, readUnsentMails } from '../../connection/unsent_mails.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
-import { CHARGE_POLL_MS, CHARGES_SHOWN, INVOICES_POLL_MS } from '../../limits.js';
+import { CHARGE_POLL_MS, CHARGES_SHOWN, INVOICES_POLL_MS, MAILS_POLL_MS } from '../../limits.js';
 import { button, check } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
@@ -41,6 +42,14 @@ export class OpenBills {
   /** @type {Loader<Api.CardStatus>} */
   #cards = new Loader(answerAt('api/cards', 'problems'),
     { isQuiet: true, pauseMs: INVOICES_POLL_MS, onChange: () => this.#onChange(false) });
+  /** The time of the newest request to pay in the list of bills. */
+  #lastRequest = 0;
+  #unsent = new Loader(
+    async (id, signal) => ({ knows: this.#lastRequest, ...await readUnsentMails(id, signal) }), {
+      isQuiet: true, onChange: () => this.#onChange(false),
+      pauseMs: (unsent) => (unsent?.mails.some(({ status }) => status === 'pending')
+        ? MAILS_POLL_MS : INVOICES_POLL_MS),
+    });
   #charge = new StepBox('charge', texts.charging.chargeCards);
   #agreed = check('agreed', texts.charging.chargeAgreedParts);
   #mail = new StepBox('mail', texts.charging.mailBills);
@@ -82,6 +91,7 @@ export class OpenBills {
     for (const loader of [this.#preview, this.#charges, this.#cards]) {
       loader.follow(sale && hasCards ? sale.id : null);
     }
+    this.#followMails(sale, invoices);
     this.#steps = this.#stepsFor(invoices);
     this.#drawSteps();
     this.#drawProgress();
@@ -94,17 +104,35 @@ export class OpenBills {
     return new Map(this.#steps.map((step) => [step.invoice.bidder, step]));
   }
 
+  /**
+   * @param {Api.Sale | null} sale
+   * @param {Api.Invoice[]} invoices
+   */
+  #followMails(sale, invoices) {
+    const before = this.#lastRequest;
+    this.#lastRequest = invoices.reduce(
+      (last, { overview }) => Math.max(last, overview?.asked_at ?? 0), 0);
+    if (this.#lastRequest > before) this.#unsent.refresh();
+    this.#unsent.follow(sale && this.#model.identity.ways.includes('email') ? sale.id : null);
+  }
+
   /** @param {Api.Invoice[]} invoices */
   #stepsFor(invoices) {
     const { identity, clock } = this.#model;
     const cards = new Map(this.#preview.data?.due.map((row) => [row.bidder, row]));
     const charges = new Map(this.#charges.data?.charges.map((one) => [one.bidder, one]));
-    const options = {
-      chargesAgreedParts: this.#agreed.control.checked, hasMail: identity.ways.includes('email'),
-      now: clock.now(),
+    const unsent = this.#unsent.data;
+    const stateOf = unsent && mailStates(unsent, 'bill');
+    /** @param {Api.Invoice} invoice */
+    const mailOf = ({ account, overview }) => {
+      if (!identity.ways.includes('email')) return 'off';
+      const isKnown = unsent && stateOf && (overview?.asked_at ?? 0) <= unsent.knows;
+      return isKnown ? stateOf(account) : 'pending';
     };
-    return invoices.filter(({ balance }) => balance > 0).map((invoice) => (
-      stepFor(invoice, cards.get(invoice.bidder), charges.get(invoice.bidder), options)));
+    const options = { chargesAgreedParts: this.#agreed.control.checked, now: clock.now() };
+    return invoices.filter(({ balance }) => balance > 0).map((invoice) => stepFor(invoice,
+      cards.get(invoice.bidder), charges.get(invoice.bidder),
+      { ...options, mail: mailOf(invoice) }));
   }
 
   #drawSteps() {
@@ -115,9 +143,11 @@ export class OpenBills {
     this.#mail.draw(this.#stepsOf('mail'), true);
     this.#agreed.root.hidden = !mayCharge || !due.some(hasAgreedPart);
     this.#left.replaceChildren(...[...lineOf(this.#stepsOf('asked'), texts.charging.askedLately),
+      ...lineOf(this.#stepsOf('sending'), texts.charging.waitForMail),
       ...lineOf(this.#stepsOf('unreachable'), texts.charging.unreachable)]);
     this.#notes.replaceChildren(...[
       this.#cards.data?.failing && texts.charging.failing,
+      this.#unsent.data?.status === 'off' && texts.mails.off,
       restore?.searching && texts.charging.searching,
       restore?.confirmed === false && texts.charging.afterRestore,
       !identity.isOperator && !this.#charge.root.hidden && texts.charging.onlyOperators,

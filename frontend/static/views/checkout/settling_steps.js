@@ -8,10 +8,11 @@ import { amountLess } from '../bill/unusual_amount.js';
 import { moneyOf } from '../settlement/bill_tables.js';
 import { getsInvoice } from './reminders.js';
 
+/** @typedef {import('../../connection/unsent_mails.js').MailState} MailState */
 /**
  * @typedef {object} Step
  * @property {Api.Invoice} invoice without its lines
- * @property {'charge' | 'mail' | 'asked' | 'unreachable' | 'wait'} action
+ * @property {'charge' | 'mail' | 'asked' | 'sending' | 'unreachable' | 'wait'} action
  * @property {number} amount that is charged or asked for
  * @property {number} balance
  * @property {boolean} [issues] the mail is a new invoice, and not a reminder
@@ -32,16 +33,17 @@ export function hasAgreedPart({ obstacle, part }) {
  * @param {Api.Invoice} invoice with an open balance
  * @param {Api.DueCharge | undefined} card its row in the preview of charges
  * @param {Api.ListedCharge | undefined} charge the last one
- * @param {{chargesAgreedParts: boolean, hasMail: boolean, now: number}} options
+ * @param {{chargesAgreedParts: boolean, mail: MailState, now: number}} options mail: the state of
+ *   the last mail that asked her to pay
  * @returns {Step}
  */
-export function stepFor(invoice, card, charge, { chargesAgreedParts, hasMail, now }) {
+export function stepFor(invoice, card, charge, { chargesAgreedParts, mail, now }) {
   const { overview, delivery, currency } = invoice;
   const balance = card?.amount ?? invoice.balance;
   const hasResult = charge && charge.status !== 'succeeded' && charge.status !== 'pending';
   const obstacle = card?.obstacle ? reasonWords(card.obstacle, card.decline_code) : '';
   const step = {
-    invoice, balance, amount: balance, plan: '', state: stateOf(invoice, card, charge, now),
+    invoice, balance, amount: balance, plan: '', state: stateOf(invoice, card, charge, mail, now),
     problem: hasResult ? resultWords(charge) : obstacle,
   };
   if (card && hasAgreedPart(card)) step.problem = ''; // its state says so
@@ -64,10 +66,11 @@ export function stepFor(invoice, card, charge, { chargesAgreedParts, hasMail, no
     return { ...step, action: 'wait', problem: texts.charging.refundUndecided };
   }
   if (delivery?.state === 'needs_postage' || isRefunded) return { ...step, action: 'wait' };
-  if (!hasMail || !overview?.has_email) return { ...step, action: 'unreachable' };
+  if (mail === 'off' || !overview?.has_email) return { ...step, action: 'unreachable' };
   const issues = getsInvoice(invoice);
   const wasAsked = now - (overview.asked_at ?? 0) < REMINDER_PAUSE_SECONDS;
-  if (wasAsked && !issues) return { ...step, action: 'asked' };
+  if (mail === 'sent' && wasAsked && !issues) return { ...step, action: 'asked' };
+  if (mail === 'pending' && overview.asked_at && !issues) return { ...step, action: 'sending' };
   const plan = issues ? texts.charging.getsInvoice : texts.charging.getsReminder;
   return { ...step, action: 'mail', issues, plan };
 }
@@ -76,10 +79,11 @@ export function stepFor(invoice, card, charge, { chargesAgreedParts, hasMail, no
  * @param {Api.Invoice} invoice
  * @param {Api.DueCharge | undefined} card
  * @param {Api.ListedCharge | undefined} charge
+ * @param {MailState} mail
  * @param {number} now
  * @returns {Step['state']}
  */
-function stateOf({ overview, currency }, card, charge, now) {
+function stateOf({ overview, currency }, card, charge, mail, now) {
   if (charge?.status === 'pending') return [texts.charging.pending, 'chip'];
   if (card?.obstacle === null) return [texts.checkout.savedCard, 'chip is-good'];
   if (card && hasAgreedPart(card)) {
@@ -88,7 +92,9 @@ function stateOf({ overview, currency }, card, charge, now) {
   }
   if (charge?.status === 'failed') return [texts.charging.failed, 'chip is-bad'];
   if (overview?.has_email === false) return [texts.charging.noEmail, 'chip'];
-  if (overview?.asked_at === undefined) return ['', ''];
+  if (mail === 'failed') return [texts.mails.notDelivered, 'chip is-bad'];
+  if (overview?.asked_at === undefined || mail === 'off') return ['', ''];
+  if (mail === 'pending') return [texts.mails.notYetSent, 'chip'];
   const time = formatRelative(Math.min(overview.asked_at - now, -1));
   return [texts.charging.mailedAt({ time }), 'badge'];
 }

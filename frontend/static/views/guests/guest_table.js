@@ -12,12 +12,17 @@ import { guestWords } from '../guest_fields/guest_field.js';
 import { mark } from '../guest_fields/parties.js';
 
 /** @typedef {import('../../connection/guests.js').Guest} Guest */
+/** @typedef {import('../../connection/unsent_mails.js').MailState} MailState */
 /**
  * @typedef {object} Listener
  * @property {(guest: Guest) => void} edit
  * @property {(guest: Guest) => void} checkIn
  * @property {() => void} onChoice
  */
+
+const INVITATIONS = {
+  sent: texts.guests.invited, pending: texts.mails.notYetSent, off: texts.guests.invitationAsked,
+};
 
 export class GuestTable {
   #identity;
@@ -43,11 +48,12 @@ export class GuestTable {
   /**
    * @param {Guest[]} guests
    * @param {string} currency
+   * @param {(account: number) => MailState} invitationOf
    */
-  show(guests, currency) {
+  show(guests, currency, invitationOf) {
     this.root.hidden = guests.length === 0;
     this.#table.show(guests.map((guest) => this.#table.row(guest.number, [
-      this.#who(guest, currency),
+      this.#who(guest, currency, guest.invited ? invitationOf(guest.number) : null),
       dataText([guest.paddle ?? '–', ...guest.other_paddles ?? []].join(', ')),
       dataText(guest.table ?? '–'),
       typeof guest.limit === 'number' ? formatMoney(guest.limit, currency) : texts.account.noLimit,
@@ -66,14 +72,16 @@ export class GuestTable {
   /**
    * @param {Guest} guest
    * @param {string} currency
+   * @param {MailState | null} invitation
    */
-  #who(guest, currency) {
+  #who(guest, currency, invitation) {
     const name = guest.name ? shortened(guest.name, TEXT_SHOWN) : guestWords(guest);
     const { paid = 0, unpaid = 0, returned = 0 } = guest.seats ?? {};
     const notes = [
       guest.state === 'suspended' && texts.operators.suspended,
       guest.state === 'deleted' && texts.operators.deleted,
-      !guest.listed && texts.guests.notListed, guest.invited && texts.guests.invited,
+      !guest.listed && texts.guests.notListed,
+      invitation !== null && invitation !== 'failed' && INVITATIONS[invitation],
       guest.card?.problem && texts.charging.unusable({ card: cardWords(guest.card) }),
       guest.card && !guest.card.problem && (guest.card_consent === undefined
         ? texts.charging.cardOnly({ card: cardWords(guest.card) })
@@ -84,6 +92,7 @@ export class GuestTable {
       guest.coming && texts.guests.coming,
     ].flatMap((words) => (
       words ? [' ', element('span', { className: 'badge', textContent: words })] : []));
+    if (invitation === 'failed') notes.push(' ', mark(texts.mails.notDelivered, 'bad'));
     if (unpaid > 0) notes.push(' ', mark(texts.guests.unpaid({ count: unpaid }), 'bad'));
     if (returned > 0) notes.push(' ', mark(texts.guests.returned({ count: returned }), 'bad'));
     const email = element('span',

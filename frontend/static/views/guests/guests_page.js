@@ -2,7 +2,9 @@
 
 import { readGuestPage, readGuests } from '../../connection/guests.js';
 import { Loader } from '../../connection/loader.js';
+import { orNull } from '../../connection/requests.js';
 import { mailsTickets } from '../../connection/ticket_mails.js';
+import { mailStates, readUnsentMails } from '../../connection/unsent_mails.js';
 import { formatWhole } from '../../format/locale.js';
 import { GUEST_HINT_DELAY_MS, GUESTS_SHOWN, PEOPLE_UPDATE_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
@@ -25,7 +27,9 @@ import { GuestTable } from './guest_table.js';
 import { checkInRow } from './row_check_in.js';
 
 /** @typedef {import('../../connection/guests.js').Guest} Guest */
-/** @typedef {Awaited<ReturnType<typeof readGuestPage>>} GuestPage */
+/**
+ * @typedef {Awaited<ReturnType<typeof readGuestPage>> & {unsent?: Api.UnsentMails | null}} GuestPage
+ */
 
 export class GuestsPage {
   #model;
@@ -103,7 +107,9 @@ export class GuestsPage {
     this.#approvals.hidden = this.#search.value.trim() !== ''; // the results belong in its place
     this.#invite.hidden = Boolean(sale?.rehearsal) || !this.#model.identity.ways.includes('email');
     this.#tickets.hidden = this.#invite.hidden || sale === null || !mailsTickets(sale);
-    this.#table.show(this.#page?.guests ?? [], sale?.currency ?? '');
+    const { guests = [], unsent } = this.#page ?? {};
+    this.#table.show(guests, sale?.currency ?? '',
+      unsent ? mailStates(unsent, 'invitation') : () => 'off');
     this.#drawChoice();
   }
 
@@ -136,7 +142,9 @@ export class GuestsPage {
     const query = { ...this.#query, limit: GUESTS_SHOWN };
     const page = await readGuestPage(saleId, query);
     const mayBeElsewhere = page.guests.length === 0 && /\D/.test(this.#search.value.trim());
-    return mayBeElsewhere ? readGuestPage(saleId, { ...query, all: 1 }) : page;
+    if (mayBeElsewhere) return readGuestPage(saleId, { ...query, all: 1 });
+    if (!page.guests.some(({ invited }) => invited)) return page;
+    return { ...page, unsent: await orNull(readUnsentMails(saleId)) };
   }
 
   /** @param {GuestPage} page */

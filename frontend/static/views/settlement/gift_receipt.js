@@ -56,9 +56,9 @@ function contentOf(receipt) {
     return [[dataText(lineWords(line)), note],
       money(line.gift)];
   });
-  const paid = lines.reduce((sum, { amount }) => sum + amount, -discount);
   return [
-    ...relation, element('p', {}, texts.items.receiptSum({ paid: money(paid), gift: money(gift) })),
+    ...relation,
+    element('p', {}, texts.items.receiptSum({ amount: money(receipt.amount), gift: money(gift) })),
     billTable(texts.items.receipt, [texts.invoice.item, texts.invoice.gift], rows, [
       ...(discount === 0 ? [] : [[texts.invoice.discount, money(-discount)]]),
       [texts.invoice.total, money(gift)],
