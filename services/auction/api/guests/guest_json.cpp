@@ -123,6 +123,7 @@ void append_guest(std::string& out, const Sale& sale, const AccountTable& accoun
     row.flag("has_sale_limit", guest != nullptr && guest->limit_units);
     row.flag("checked_in", guest != nullptr && guest->is_checked_in);
     row.flag("invited", guest != nullptr && guest->is_invited);
+    if (person.contains("quiet") && person["quiet"] == true) row.flag("unsubscribed", true);
     row.flag("listed", guest != nullptr);
     if (guest != nullptr && guest->is_coming) row.flag("coming", true);
     if (guest != nullptr && guest->companions != 0) row.number("party_size", guest->party_size());

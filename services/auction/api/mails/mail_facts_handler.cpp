@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <utility>
 #include <vector>
@@ -32,10 +33,11 @@ std::int64_t seats_on_lines(const Sale& sale, const std::vector<InvoiceLine>& li
     return seats;
 }
 
-// As an invoice has them.
-json taxes_in(const Sale& sale, const Charges& charges) {
+// As an invoice has them, but only the rates that add something.
+json taxes_in(const Sale& sale, std::map<Percent, TaxSum> taxes) {
+    std::erase_if(taxes, [](const auto& rate) { return rate.second.tax == 0; });
     std::string text;
-    SaleObject(text, sale).taxes(charges.taxes);
+    SaleObject(text, sale).taxes(taxes);
     return parse_json(text).at("taxes");
 }
 
@@ -76,7 +78,7 @@ json order_facts(const Sale& sale, const MailedBills& bills, const auto& is_mean
     return {{"lines", texts},
             {"gift_lines", gifts},
             {"seats", seats_on_lines(sale, lines) == 0 ? 0 : all_seats},
-            {"taxes", charges.tax() == 0 ? json::array() : taxes_in(sale, charges)},
+            {"taxes", taxes_in(sale, charges.taxes)},
             {"total_units", static_cast<std::int64_t>(total)},
             {"due_units",
              static_cast<std::int64_t>(std::max<Units>(std::min({balance, open, total}), 0))},
