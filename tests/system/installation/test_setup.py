@@ -348,7 +348,7 @@ class Tests(SetupTest):
         return answer.json["cause"]
 
     def test_a_test_of_mail_names_the_cause_and_saves_nothing(self):
-        plain, signed = self.mail_server(), self.mail_server(self_signed=True)
+        plain, signed = self.mail_server(), self.mail_server(tls="offered")
         plain.set_rules(password=PASSWORD, unknown=["nobody@example.org"])
         gavel = self.platform()
         owner = setup_session(gavel)

@@ -337,6 +337,16 @@ class Server(MailsTest):
         listed = gavel.call("PATCH", path, {"guests": [{"account": ann.number}]}, OPERATOR)
         self.assertFalse(listed.json["guests"][0].get("invited"))
 
+    def test_the_guest_list_shows_who_would_get_no_invitation(self):
+        gavel = self.machine()
+        ann, bob = self.guest(gavel, ANN), self.guest(gavel, BOB)
+        self.assert_answer(gavel.call("PATCH", f"/api/accounts/{bob.number}", {"messages": False},
+                                      bob.headers), 200)
+        sale = gavel.call("POST", "/api/sales", {"name": "Gala", "currency": "GBP"}, OPERATOR)
+        listed = gavel.call("PATCH", f"/api/sales/{sale.json['sale']['id']}/guests",
+                            {"guests": [{"account": one.number} for one in (ann, bob)]}, OPERATOR)
+        self.assertEqual([one.get("unsubscribed") for one in listed.json["guests"]], [None, True])
+
     def test_a_silent_server_does_not_hold_up_the_shutdown(self):
         for command, address in (("DATA", ANN), ("QUIT", BOB)):
             self.server.set_rules(silent_after=command)

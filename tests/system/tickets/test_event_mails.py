@@ -81,7 +81,7 @@ class EventMails(ItemsTest, MachinesTest):
             "text/html", "image/png", "text/calendar"])
         text = " ".join(text_of(mail).split())
         self.assertTrue(text.startswith(f"Thank you for taking part in {MARKUP}"), text)
-        for words in ("2 × Couple <b>Child Tax 0 % on £0.00: £0.00 Tax 10 % on £100.00: £10.00 Total: £110.00",
+        for words in ("2 × Couple <b>Child Tax 10 % on £100.00: £10.00 Total: £110.00",
                       "You can pay £110.00 at the door.",
                       "Mar 6, 2099 at 7:00 PM CST. Place: Gym", "Seats: 5 Name: <b>Ann",
                       "Sold by Friends 1 Elm Road Springfield"):

@@ -104,13 +104,16 @@ async function numbered(sale, guests, first) {
 
 /** @type {Job} */
 export function askToInvite(_, sale, guests) {
-  const reachable = guests.filter(({ email }) => email);
+  const addressed = guests.filter(({ email }) => email);
+  const reachable = addressed.filter(({ unsubscribed }) => !unsubscribed);
+  const refusing = addressed.length - reachable.length;
   const again = reachable.filter(({ invited }) => invited).length;
-  const without = guests.length - reachable.length;
+  const without = guests.length - addressed.length;
   return askAndSend({
     title: texts.guests.inviteTitle({ count: reachable.length }), action: texts.guests.invite,
     content: [texts.guests.inviteHint,
       ...without > 0 ? [texts.guests.withoutEmail({ count: without })] : [],
+      ...refusing > 0 ? [texts.ticketing.unsubscribed({ count: refusing })] : [],
       ...again > 0 ? [texts.guests.invitedBefore({ count: again })] : []],
     send: async (_entries, onRetry) => {
       await changeGuests(sale.id,
