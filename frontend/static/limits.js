@@ -59,7 +59,7 @@ export const AUDIT_ROWS_SEARCHED = 5_000;
 export const CREATED_KEPT = 500;
 
 // ---- The stream ------------------------------------------------------------------
-// The server sends a ping every 15 s, so after 40 s two are missing.
+// A connection that has been silent for this long is replaced.
 export const STREAM_SILENCE_MS = 40_000;
 export const STREAM_CHECK_MS = 1_000;
 // If neither data nor a check came for this long, the computer has slept.

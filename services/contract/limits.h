@@ -570,7 +570,7 @@ inline constexpr std::size_t max_subscribers = 15'000;  // further ones: 503 (SS
 // Where bidders need accounts. A further stream ends at once, and its browser tries again later.
 inline constexpr std::size_t max_streams_of_account = 6;
 inline constexpr std::size_t max_streams_of_address = 1'000;
-inline constexpr std::int64_t stream_ping_ms = 15'000;       // an idle stream gets a ping
+inline constexpr std::int64_t stream_ping_ms = 5'000;        // an idle stream gets a ping
 inline constexpr std::size_t stream_window_events = 65'536;  // older Last-Event-ID: a new snapshot
 inline constexpr std::size_t max_named_lots = 200;           // in `lots` of a stream; more: 400
 // A viewer with more lots and unsent notices is disconnected.

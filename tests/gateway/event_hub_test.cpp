@@ -422,7 +422,7 @@ TEST_CASE("a subscriber can follow one auction") {
     CHECK(desk->frames().empty());
 }
 
-TEST_CASE("a ping follows after 15 seconds without an event, not before") {
+TEST_CASE("a ping follows after 5 seconds without an event, not before") {
     Streaming s;
     const auto sink = s.subscribe();
     sink->frames();
@@ -430,12 +430,12 @@ TEST_CASE("a ping follows after 15 seconds without an event, not before") {
     CHECK(sink->frames().empty());
     s.scheduler.advance_ms(1'600);
     REQUIRE(sink->frames() == std::vector<Frame>{{"", "ping", "{}"}});
-    s.scheduler.advance_ms(10'000);
+    s.scheduler.advance_ms(3'000);
     s.apply(page("L", 1, {created(1, 1, "Lamp", 50)}));
     sink->frames();
-    s.scheduler.advance_ms(10'000);
+    s.scheduler.advance_ms(3'000);
     CHECK(sink->frames().empty());  // the silence began anew
-    s.scheduler.advance_ms(6'000);
+    s.scheduler.advance_ms(3'000);
     CHECK(sink->frames().size() == 1);
 }
 

@@ -119,7 +119,7 @@ TEST_CASE("a viewer gets the newest state of its lots once a second, and nothing
     CHECK(seen_by(*sink).empty());
     v.scheduler.advance_ms(1);
     CHECK(seen_by(*sink) == Seen{"1 at 10"});
-    v.scheduler.advance_ms(5'000);
+    v.scheduler.advance_ms(4'000);
     CHECK(seen_by(*sink).empty());
     CHECK(v.hub.counters().coalesced == 8);
 }
@@ -275,7 +275,7 @@ TEST_CASE("a viewer gets pings in silence, and when bidding pauses") {
     const auto quick = v.follow({.lots = {}, .has_quick_pings = true});
     v.scheduler.advance_ms(500);
     CHECK(seen_by(*quick) == Seen{"ping {}"});
-    v.scheduler.advance_ms(14'500);
+    v.scheduler.advance_ms(4'500);
     CHECK(seen_by(*sink) == Seen{"ping {}"});
     v.hub.set_paused(true);
     v.scheduler.advance_ms(500);

@@ -9,7 +9,7 @@ import { SLOWNESS, WITHIN_MS } from '../harness/expect.mjs';
 import { GalaRoom } from '../houses/gala_room.mjs';
 import { MailServer } from '../servers/mail_server.mjs';
 
-// The page replaces any stream 40 s after its last ping, which may be 15 s old. That is too late.
+// The page replaces any stream 40 s after its last ping, which may be 5 s old. That is too late.
 const BEFORE_SILENCE_MS = Math.min(WITHIN_MS, 24_000);
 
 async function openGala(t) {
