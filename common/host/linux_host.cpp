@@ -25,9 +25,7 @@ std::unique_ptr<Executor> LinuxHost::make_thread(const std::string& name,
 }
 
 std::unique_ptr<ServiceClient> LinuxHost::connect(const ServiceURL& url) {
-    auto& resolver = resolvers_[url.host];
-    if (resolver == nullptr) resolver = std::make_unique<Worker>("resolver");
-    return std::make_unique<HTTPServiceClient>(loop_, *resolver, url, tls_);
+    return std::make_unique<HTTPServiceClient>(loop_, names_, url, tls_);
 }
 
 std::unique_ptr<Listener> LinuxHost::listen(const ListenOptions& options,

@@ -1,11 +1,11 @@
 #pragma once
 
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 
 #include "common/host/host.h"
+#include "common/http/client/name_cache.h"
 #include "common/runtime/event_loop.h"
 #include "common/runtime/worker.h"
 #include "common/storage/files.h"
@@ -43,11 +43,9 @@ class LinuxHost : public Host {
   private:
     ClusterTLS* const tls_ = nullptr;
     EventLoop loop_;
-    // Resolves host names. Created with the first client: a thread that is older than the object
-    // Signals does not block SIGTERM, and would end the process.
-    // By host name. The lookup of a stopped container's name can block for seconds, and must not
-    // delay new connections to the others.
-    std::map<std::string, std::unique_ptr<Worker>> resolvers_;
+    // Its threads begin with the clients: a thread that is older than the object Signals does not
+    // block SIGTERM, and would end the process.
+    NameCache names_{loop_, [] { return std::make_unique<Worker>("resolver"); }};
 };
 
 }  // namespace gavel

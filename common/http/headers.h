@@ -207,6 +207,10 @@ std::string_view cookie_of(const Headers& headers, std::string_view name);
 // The same for the value of the header `Cookie`.
 std::string_view cookie_in(std::string_view cookies, std::string_view name);
 
+// Marks a call of one of Gavel's processes or commands, which may use any name in `Host`. It grants
+// no right. A web page cannot send it, because the Fetch standard forbids the prefix "Sec-".
+inline constexpr const char* process_header = "Sec-Gavel-Process";
+
 // The secret that all processes of an installation share (CLUSTER_TOKEN). Requests between them
 // that change the cluster, or need an operator's rights, contain it.
 inline constexpr const char* cluster_token_header = "Gavel-Cluster-Token";

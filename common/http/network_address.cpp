@@ -1,10 +1,13 @@
 #include "common/http/network_address.h"
 
 #include <arpa/inet.h>
+#include <ifaddrs.h>
+#include <net/if.h>
 #include <netinet/in.h>
 
 #include <algorithm>
 #include <cstring>
+#include <memory>
 #include <optional>
 #include <stdexcept>
 
@@ -129,6 +132,33 @@ bool AddressSet::contains(const IPAddress& address) const {
 std::string address_text(const sockaddr_storage& address) {
     const auto read = read_address(address);
     return read ? text_of(*read) : "";
+}
+
+std::vector<InterfaceAddress> interface_addresses() {
+    ifaddrs* first = nullptr;
+    if (::getifaddrs(&first) != 0) return {};
+    const std::unique_ptr<ifaddrs, decltype(&::freeifaddrs)> owned(first, &::freeifaddrs);
+    std::vector<InterfaceAddress> all;
+    for (const ifaddrs* one = first; one != nullptr; one = one->ifa_next) {
+        if (one->ifa_addr == nullptr || (one->ifa_flags & IFF_RUNNING) == 0) continue;
+        const int family = one->ifa_addr->sa_family;
+        if (family != AF_INET && family != AF_INET6) continue;
+        sockaddr_storage address{};
+        std::memcpy(&address, one->ifa_addr,
+                    family == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6));
+        all.push_back({address_text(address), one->ifa_name});
+    }
+    return all;
+}
+
+std::string ipv4_beside(std::string_view address, const std::vector<InterfaceAddress>& all) {
+    const auto own = std::find_if(all.begin(), all.end(),
+                                  [address](const auto& one) { return one.address == address; });
+    if (own == all.end()) return "";
+    const auto found = std::find_if(all.begin(), all.end(), [own](const auto& one) {
+        return one.interface == own->interface && one.address.find(':') == std::string::npos;
+    });
+    return found == all.end() ? "" : found->address;
 }
 
 bool is_public(const sockaddr_storage& address) {

@@ -38,6 +38,16 @@ class AddressSet {
 // The address without its port: "192.0.2.7", "2001:db8::1". "" for another kind of address.
 std::string address_text(const sockaddr_storage& address);
 
+struct InterfaceAddress {
+    std::string address;
+    std::string interface;  // "wlan0"
+};
+// The addresses of all connected interfaces, IPv4 and IPv6; none if a sandbox hides them.
+std::vector<InterfaceAddress> interface_addresses();
+
+// The first IPv4 address of the interface that has `address`; "" if there is none.
+std::string ipv4_beside(std::string_view address, const std::vector<InterfaceAddress>& all);
+
 // True for addresses of the public Internet; false for private, local and reserved ones (the
 // special purpose registries of RFC 6890), also when one is embedded in an IPv6 address.
 bool is_public(const sockaddr_storage& address);

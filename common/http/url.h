@@ -33,6 +33,8 @@ struct ServiceURL {
 
     // "host:port", as in the Host header.
     std::string authority() const;
+    // "http://host:port", as parse() reads it.
+    std::string text() const { return "http://" + authority(); }
 
     // Throws std::invalid_argument with the text and the expected form.
     static ServiceURL parse(const std::string& text);

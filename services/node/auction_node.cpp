@@ -75,7 +75,8 @@ AuctionNode::AuctionNode(Host& host, const Options& options)
             host,
             table_log::TableLogNode::Settings{options.database, options.node.advertised_url,
                                               options.node.port, options.node.token,
-                                              options.node.snapshot_interval_entries},
+                                              options.node.snapshot_interval_entries,
+                                              options.node.listens_on_ipv4_only},
             make_reader);
         node_handler_ = std::make_unique<table_log::TableLogHandler>(host.loop(), *node);
         node_ = std::move(node);

@@ -45,7 +45,7 @@ class AuctionNode : public JSONRequestHandler {
     struct Options {
         raft::NodeSettings node;
         // The log is in this database instead of a Raft group. Of `node` it uses log_path (for the
-        // files beside the log), port, advertised_url, token and snapshot_interval_entries.
+        // files beside the log), token, snapshot_interval_entries, and its address.
         std::shared_ptr<table_log::LogDatabase> database = {};
         std::function<void(const std::string&)> on_fatal;
         // Called when the node was removed from its cluster: the process should end.

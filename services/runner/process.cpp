@@ -226,7 +226,7 @@ ServiceClient& Process::cluster_client(const std::string& service,
         if (batches == Batches::yes) {
             client = std::make_unique<BatchingServiceClient>(loop_, std::move(client));
         }
-        nodes.push_back({"http://" + url.authority(), std::move(client)});
+        nodes.push_back({url.text(), std::move(client)});
         addresses += url.authority() + ',';
     }
     std::shared_ptr<ClusterView>& view = cluster_views_[addresses];

@@ -355,14 +355,18 @@ void settle_node(const Environment& environment, Settings& to) {
         to.raft.log_path = to.data_dir + "/raft.db";
         to.raft.is_dedicated = true;
     }
+    // The others find this process at the only address on which it listens, else at the one from
+    // which it calls the database or the cluster. Of several IPv6 addresses, that may be any.
+    const bool has_one_address =
+        !to.listens_on_all_addresses() && !to.bind_address.starts_with("127.");
+    const bool joins_over_ipv6 =
+        !to.raft.join_url.empty() && to.bind_address.find(':') != std::string::npos;
+    if (to.raft.advertised_url.empty() && has_one_address &&
+        (!to.auction_database.empty() || joins_over_ipv6)) {
+        to.raft.advertised_url = to.local_url(to.raft.port).text();
+    }
+    to.raft.listens_on_ipv4_only = to.bind_address == "0.0.0.0";
     if (!to.auction_database.empty()) {
-        // The others find this process at the only address on which it listens, else at the one
-        // from which it connects to the database.
-        const bool has_one_address =
-            !to.listens_on_all_addresses() && !to.bind_address.starts_with("127.");
-        if (to.raft.advertised_url.empty() && has_one_address) {
-            to.raft.advertised_url = "http://" + to.local_url(to.raft.port).authority();
-        }
         to.accounts_were_elsewhere =
             environment.find(row_of(Service::accounts).url_setting).has_value() &&
             to.accounts_url.authority() != to.local_url(to.accounts_port).authority();

@@ -83,9 +83,7 @@ bool Settings::is_on_internet() const {
 std::string Settings::local_dashboard_url() const {
     const std::string& address = frontend_address();
     const bool has_localhost = address == "127.0.0.1" || address == "0.0.0.0" || address == "::";
-    return "http://" +
-           ServiceURL{has_localhost ? "localhost" : address, frontend_port}.authority() +
-           path_prefix;
+    return ServiceURL{has_localhost ? "localhost" : address, frontend_port}.text() + path_prefix;
 }
 
 ServiceURL Settings::local_url(std::uint16_t port) const {
@@ -96,11 +94,9 @@ std::vector<std::string> Settings::start_lines() const {
     // Without PUBLIC_URL, the URL of the port that programs on this machine can call.
     const bool has_public_url = !guard.public_origin.empty();
     const auto url = [&](std::uint16_t port) {
-        const ServiceURL local = local_url(port);
-        const bool is_localhost = local.host == "127.0.0.1";
-        return has_public_url ? public_url
-                              : "http://" + (is_localhost ? "localhost:" + std::to_string(port)
-                                                          : local.authority());
+        ServiceURL local = local_url(port);
+        if (local.host == "127.0.0.1") local.host = "localhost";
+        return has_public_url ? public_url : local.text();
     };
     return {"the dashboard is at " + (has_public_url ? public_url : local_dashboard_url()) + "/",
             "the API is described at " + url(gateway_port) + "/docs"};

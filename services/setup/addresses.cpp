@@ -1,35 +1,9 @@
 #include "services/setup/addresses.h"
 
-#include <ifaddrs.h>
-#include <net/if.h>
-#include <netinet/in.h>
-
 #include <algorithm>
-#include <cstring>
-#include <memory>
-
-#include "common/http/network_address.h"
 
 namespace gavel {
 namespace {
-
-// The addresses of all connected interfaces, IPv4 and IPv6; none if a sandbox hides them.
-std::vector<WifiAddress> interface_addresses() {
-    ifaddrs* first = nullptr;
-    if (::getifaddrs(&first) != 0) return {};
-    const std::unique_ptr<ifaddrs, decltype(&::freeifaddrs)> owned(first, &::freeifaddrs);
-    std::vector<WifiAddress> all;
-    for (const ifaddrs* one = first; one != nullptr; one = one->ifa_next) {
-        if (one->ifa_addr == nullptr || (one->ifa_flags & IFF_RUNNING) == 0) continue;
-        const int family = one->ifa_addr->sa_family;
-        if (family != AF_INET && family != AF_INET6) continue;
-        sockaddr_storage address{};
-        std::memcpy(&address, one->ifa_addr,
-                    family == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6));
-        all.push_back({address_text(address), one->ifa_name});
-    }
-    return all;
-}
 
 bool is_private_ipv4(const std::string& address) {
     return AddressSet::parse("10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10")
@@ -45,20 +19,21 @@ int rank_of_interface(const std::string& name) {
 // matches an interface's address.
 bool is_own_address(const std::string& client) {
     if (client == client_id_of("127.0.0.1")) return true;
-    const std::vector<WifiAddress> all = interface_addresses();
+    const std::vector<InterfaceAddress> all = interface_addresses();
     return std::any_of(all.begin(), all.end(),
-                       [&client](const WifiAddress& one) { return one.address == client; });
+                       [&client](const InterfaceAddress& one) { return one.address == client; });
 }
 
 }  // namespace
 
-std::vector<WifiAddress> wifi_addresses() {
-    std::vector<WifiAddress> found = interface_addresses();
-    std::erase_if(found, [](const WifiAddress& one) { return !is_private_ipv4(one.address); });
-    std::sort(found.begin(), found.end(), [](const WifiAddress& one, const WifiAddress& other) {
-        return std::pair(rank_of_interface(one.interface), one.address) <
-               std::pair(rank_of_interface(other.interface), other.address);
-    });
+std::vector<InterfaceAddress> wifi_addresses() {
+    std::vector<InterfaceAddress> found = interface_addresses();
+    std::erase_if(found, [](const InterfaceAddress& one) { return !is_private_ipv4(one.address); });
+    std::sort(found.begin(), found.end(),
+              [](const InterfaceAddress& one, const InterfaceAddress& other) {
+                  return std::pair(rank_of_interface(one.interface), one.address) <
+                         std::pair(rank_of_interface(other.interface), other.address);
+              });
     return found;
 }
 

@@ -3,19 +3,16 @@
 #include <string>
 #include <vector>
 
+#include "common/http/network_address.h"
 #include "services/settings/settings.h"
 
 // The network addresses of this machine, and those at which its dashboard is opened.
 
 namespace gavel {
 
-struct WifiAddress {
-    std::string address;    // IPv4
-    std::string interface;  // "wlan0"
-};
-// The private addresses that phones may reach. Those of wireless interfaces come first, and those
-// of containers and tunnels last.
-std::vector<WifiAddress> wifi_addresses();
+// The private IPv4 addresses that phones may reach. Those of wireless interfaces come first, and
+// those of containers and tunnels last.
+std::vector<InterfaceAddress> wifi_addresses();
 
 // PUBLIC_URL is unset, or leads to the browser's own machine.
 bool has_local_url(const Settings& settings);

@@ -333,7 +333,7 @@ nlohmann::json SetupService::describe_address(const std::string& former_url) con
     const bool is_local = has_local_url(settings);
     nlohmann::json choices = nlohmann::json::array();
     for (const auto& [address, interface] : wifi_addresses()) {
-        const std::string url = "http://" + ServiceURL{address, settings.frontend_port}.authority();
+        const std::string url = ServiceURL{address, settings.frontend_port}.text();
         choices.push_back({{"url", url}, {"interface", interface}});
     }
     const bool is_loopback = settings.frontend_address().starts_with("127.");

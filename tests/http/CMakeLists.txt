@@ -8,7 +8,7 @@ gavel_unit_test(http_test CONCURRENT
     http_connection_test.cpp http_server_test.cpp response_sends_test.cpp
     service_client_test.cpp http_service_client_test.cpp cluster_service_client_test.cpp
     batching_test.cpp tls_session_test.cpp tls_connection_test.cpp trace_test.cpp
-    preferences_test.cpp request_tasks_test.cpp cluster_view_test.cpp
+    preferences_test.cpp request_tasks_test.cpp cluster_view_test.cpp name_cache_test.cpp
   LINKS gavel_http_client gavel_http_server PkgConfig::cpp_httplib)
 if(GAVEL_SANITIZE)
   target_compile_definitions(http_test PRIVATE GAVEL_SANITIZED)

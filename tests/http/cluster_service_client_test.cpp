@@ -310,6 +310,17 @@ TEST_CASE("after a try that may have taken effect, a later refusal is reported a
     CHECK(c.results == Results{"timed out", "timed out"});
 }
 
+TEST_CASE("a write is marked as a repeat only after a try that may have taken effect") {
+    Cluster c;
+    c.write();
+    c.now().fail(ServiceFailure::unreachable);
+    c.pause();
+    CHECK_FALSE(c.now().last().headers.find(repeat_header));
+    c.now().fail(ServiceFailure::lost);
+    c.pause();
+    CHECK(c.now().last().headers.find(repeat_header) == "1");
+}
+
 TEST_CASE("a read is always repeated") {
     Cluster c;
     for (const auto failure : {ServiceFailure::lost, ServiceFailure::timed_out}) {

@@ -156,6 +156,43 @@ TEST_CASE("after a failed try, a node that is known to be silent is skipped") {
     CHECK(request_counts(c.caller.nodes) == "101");
 }
 
+TEST_CASE("writes stay with a follower while only this process cannot reach the leader") {
+    ViewedCluster c;
+    const auto forward = [&c] {
+        c.caller.nodes[1]->answer(200, "{}", {{leader_header, "http://n0"}});
+    };
+    c.states[0] = "";
+    c.bid();
+    c.caller.nodes[0]->fail(ServiceFailure::unreachable);
+    c.run_ms(50);
+    for (int bids = 0; bids < 3; ++bids) {
+        forward();
+        c.run_ms(2'000);
+        c.bid();
+    }
+    CHECK(request_counts(c.caller.nodes) == "140");
+    c.states[0] = node_state("leader", 1);
+    forward();
+    c.run_ms(10);
+    c.bid();
+    CHECK(request_counts(c.caller.nodes) == "240");
+}
+
+TEST_CASE("a write to a silent leader moves to a follower, and from there to a new leader") {
+    ViewedCluster c;
+    c.states = {"", R"({"role":"follower","term":1,"leader_id":1})", node_state("follower", 1)};
+    c.bid();
+    c.run_ms(1'200);
+    CHECK(request_counts(c.caller.nodes) == "100");
+    c.asked[0]->fail(ServiceFailure::timed_out);
+    c.run_ms(50);
+    REQUIRE(request_counts(c.caller.nodes) == "110");
+    CHECK(c.caller.nodes[1]->last().headers.find(repeat_header) == "1");
+    c.states = {"", node_state("follower", 2), node_state("leader", 2)};
+    c.run_ms(300);
+    CHECK(request_counts(c.caller.nodes) == "111");
+}
+
 TEST_CASE("a call to a silent coordinator moves within 0.6 seconds, and one to a slow one stays") {
     for (const bool is_silent : {true, false}) {
         ViewedCluster c(ClusterView::Kind::equal_nodes);

@@ -41,13 +41,13 @@ class RecordingSink : public StreamSink {
 // A client with its own event loop.
 struct Calling {
     testing::LoopThread thread;
-    testing::InlineExecutor resolver;
+    NameCache names{thread.loop(), [] { return std::make_unique<testing::InlineExecutor>(); }};
     std::unique_ptr<HTTPServiceClient> client;
 
     explicit Calling(const std::string& url) {
         thread.on_loop([&] {
-            client = std::make_unique<HTTPServiceClient>(thread.loop(), resolver,
-                                                         ServiceURL::parse(url));
+            client =
+                std::make_unique<HTTPServiceClient>(thread.loop(), names, ServiceURL::parse(url));
         });
     }
     ~Calling() {
@@ -540,10 +540,10 @@ TEST_CASE("a forwarded stream ends when its reader resets the connection") {
 TEST_CASE("no callback is called after the client was destroyed, not even at the deadline") {
     RawServer server;
     testing::LoopThread thread;
-    testing::InlineExecutor resolver;
+    NameCache names{thread.loop(), [] { return std::make_unique<testing::InlineExecutor>(); }};
     int called = 0;
     thread.on_loop([&] {
-        auto client = std::make_unique<HTTPServiceClient>(thread.loop(), resolver,
+        auto client = std::make_unique<HTTPServiceClient>(thread.loop(), names,
                                                           ServiceURL::parse(server.url()));
         auto request = get("/");
         request.timeout_ms = 1;

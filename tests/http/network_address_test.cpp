@@ -122,5 +122,13 @@ TEST_CASE("text that is no address is refused") {
     }
 }
 
+TEST_CASE("the IPv4 address beside an IPv6 address is that of the same interface") {
+    const std::vector<InterfaceAddress> all{
+        {"172.17.0.1", "docker0"}, {"fd00::7", "eth0"}, {"10.0.0.7", "eth0"}, {"fd01::7", "wg0"}};
+    CHECK(ipv4_beside("fd00::7", all) == "10.0.0.7");
+    CHECK(ipv4_beside("fd01::7", all).empty());
+    CHECK(ipv4_beside("fd02::7", all).empty());
+}
+
 }  // namespace
 }  // namespace gavel

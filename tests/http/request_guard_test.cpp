@@ -44,6 +44,7 @@ TEST_CASE("Host must be a name that the public DNS cannot resolve to this server
           "sub.auctions.example.org", "local.example", "localhost.evil.example:80"}) {
         CAPTURE(foreign);
         CHECK(status_for(guard, "GET", {{"Host", foreign}}) == 421);
+        CHECK(status_for(guard, "GET", {{"Host", foreign}, {"Sec-Gavel-Process", "1"}}) == 0);
         CHECK(status_for(with({.open_to_all = true}), "GET", {{"Host", foreign}}) == 0);
     }
     CHECK(status_for(guard, "GET", {}) == 0);  // HTTP/1.0 has no Host, and browsers always send it

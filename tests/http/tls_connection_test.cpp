@@ -35,7 +35,7 @@ struct TLSCaller {
               OtherSecret rule = OtherSecret::is_error)
         : tls({.mode = mode, .secret = secret, .on_other_secret = rule}) {
         thread.on_loop([&] {
-            client = std::make_unique<HTTPServiceClient>(thread.loop(), resolver,
+            client = std::make_unique<HTTPServiceClient>(thread.loop(), names,
                                                          ServiceURL{host, port}, &tls);
         });
     }
@@ -62,7 +62,7 @@ struct TLSCaller {
 
     ClusterTLS tls;
     testing::LoopThread thread;
-    testing::InlineExecutor resolver;
+    NameCache names{thread.loop(), [] { return std::make_unique<testing::InlineExecutor>(); }};
     std::unique_ptr<HTTPServiceClient> client;
 };
 

@@ -107,6 +107,9 @@ void ClusterServiceClient::send(ServiceRequest request, Callback callback) {
 void ClusterServiceClient::try_once(const CallPointer& call) {
     call->node = choose_node(*call);
     ServiceRequest request = call->request;
+    if (call->kind == Kind::write && call->may_have_happened) {
+        request.headers.set(repeat_header, "1");
+    }
     if (call->kind != Kind::long_poll) {
         const std::int64_t try_timeout_ms = call->kind == Kind::write
                                                 ? limits::cluster_write_timeout_ms
@@ -147,8 +150,9 @@ void ClusterServiceClient::check_tries() {
         check_tries_at(std::max(overdue_us(*call), now_us + overdue_check_us));
         if (overdue_us(*call) > now_us) continue;
         view_->ask();
-        const auto replacement = view_->replacement_for(call->node);
-        if (replacement && call->request.idempotent) move_try(call, *replacement);
+        if (!call->request.idempotent) continue;
+        const auto replacement = view_->replacement_for(call->node, call->kind == Kind::read);
+        if (replacement) move_try(call, *replacement);
     }
 }
 
@@ -261,7 +265,11 @@ void ClusterServiceClient::learn(const Call& call, const Response& response) {
                                ? i == call.node
                                : without_slash(*leader) == without_slash(nodes_[i].url);
         if (!leads) continue;
-        leader_ = {i, true};
+        if (i == call.node) {
+            leader_ = {i, true};
+        } else {
+            view_->follow(i);
+        }
         return;
     }
 }

@@ -25,14 +25,15 @@ inline constexpr const char* final_header = "Gavel-Final";
 // Any node accepts any request, and answers writes with 503 while there is no leader.
 //
 // - A write goes to the leader, as far as it is known from earlier responses. It is tried for
-//   limits::cluster_timeout_ms, or for its own time limit if that is longer.
+//   limits::cluster_timeout_ms, or for its own time limit if that is longer. If this process cannot
+//   reach the leader, writes go to a follower, which forwards them.
 // - A read goes to the same node as the last one, so that a client never sees an older state than
 //   before, and to another node when that one fails. It is tried for its own time limit.
 // - A failed try is repeated at the next node after a pause. If it may have taken effect (504 or no
-//   response), this requires that the request is `idempotent`. After 503, or when the node was not
-//   reached, it had no effect. All other responses, and a 503 with final_header, go to the caller.
-//   But an error that says "no effect" after an earlier try that may have had one becomes
-//   ServiceFailure::timed_out.
+//   response), this requires that the request is `idempotent`, and a write gets repeat_header.
+//   After 503, or when the node was not reached, it had no effect. All other responses, and a 503
+//   with final_header, go to the caller. But an error that says "no effect" after an earlier try
+//   that may have had one becomes ServiceFailure::timed_out.
 // - Each try has limits::cluster_try_timeout_ms, or limits::cluster_write_timeout_ms for a write. A
 //   request that cannot be repeated has all the remaining time.
 // - A long poll (a read with "wait_ms" in its query) goes to the leader, which has new events

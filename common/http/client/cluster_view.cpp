@@ -28,17 +28,28 @@ void ClusterView::ask() {
     const std::int64_t now_us = scheduler_.now_us();
     if (now_us < next_round_us_) return;
     next_round_us_ = now_us + round_pause_us;
-    for (std::size_t node = 0; node < nodes_.size(); ++node) {
-        if (nodes_[node].asked_us) continue;
-        nodes_[node].asked_us = now_us;
-        nodes_[node].client->send({.method = "GET",
-                                   .target = kind_ == Kind::with_leader ? "/raft/status" : "/livez",
-                                   .request_id = make_request_id(),
-                                   .timeout_ms = question_timeout_ms,
-                                   .idempotent = true},
-                                  lifetime_.guard([this, node](const ServiceResult& result) {
-                                      take_answer(node, result);
-                                  }));
+    for (std::size_t node = 0; node < nodes_.size(); ++node) ask(node);
+}
+
+void ClusterView::ask(std::size_t node) {
+    if (nodes_[node].asked_us) return;
+    nodes_[node].asked_us = scheduler_.now_us();
+    nodes_[node].client->send(
+        {.method = "GET",
+         .target = kind_ == Kind::with_leader ? "/raft/status" : "/livez",
+         .request_id = make_request_id(),
+         .timeout_ms = question_timeout_ms,
+         .idempotent = true},
+        lifetime_.guard([this, node](const ServiceResult& result) { take_answer(node, result); }));
+}
+
+void ClusterView::follow(std::size_t named) {
+    const bool has_failed =
+        named < nodes_.size() && nodes_[named].report && !nodes_[named].report->has_answered;
+    if (!has_failed && !is_silent(named)) {
+        leader_ = {named, true};
+    } else if (has_failed && scheduler_.now_us() - nodes_[named].report->at_us >= round_pause_us) {
+        ask(named);
     }
 }
 
@@ -48,6 +59,7 @@ void ClusterView::take_answer(std::size_t node, const ServiceResult& result) {
     if (status.is_object() && status.contains("role") && status.contains("term") &&
         status["term"].is_number_unsigned()) {
         report.leads = status["role"] == "leader";
+        report.knows_leader = status.contains("leader_id") && status["leader_id"].is_number();
         report.term = status["term"].get<std::uint64_t>();
     }
     nodes_[node].asked_us.reset();
@@ -86,7 +98,15 @@ std::optional<std::size_t> ClusterView::reported_leader() const {
     return leader;
 }
 
-std::optional<std::size_t> ClusterView::replacement_for(std::size_t node) const {
+std::optional<std::size_t> ClusterView::forwarding_node() const {
+    for (std::size_t node = 0; node < nodes_.size(); ++node) {
+        const Report* const report = recent_report(node);
+        if (report != nullptr && report->knows_leader && !is_silent(node)) return node;
+    }
+    return std::nullopt;
+}
+
+std::optional<std::size_t> ClusterView::replacement_for(std::size_t node, bool is_read) {
     if (kind_ == Kind::equal_nodes) {
         if (!is_silent(node)) return std::nullopt;
         for (std::size_t other = 0; other < nodes_.size(); ++other) {
@@ -95,10 +115,17 @@ std::optional<std::size_t> ClusterView::replacement_for(std::size_t node) const 
         return std::nullopt;
     }
     const auto leader = reported_leader();
-    if (!leader || leader == node) return std::nullopt;
+    if (leader == node || !(leader || is_silent(node))) return std::nullopt;
     const Report* const report = recent_report(node);
-    const bool is_behind = report != nullptr && report->term < recent_report(*leader)->term;
-    return is_behind || is_silent(node) ? leader : std::nullopt;
+    if (leader) {
+        const bool is_behind = report != nullptr && report->term < recent_report(*leader)->term;
+        return is_behind || is_silent(node) || detour_ == node ? leader : std::nullopt;
+    }
+    // A leader that only pauses should get no second copy of a write.
+    if (!is_read && (report == nullptr || report->has_answered)) return std::nullopt;
+    const auto follower = forwarding_node();
+    if (follower) detour_ = follower;
+    return follower;
 }
 
 }  // namespace gavel

@@ -42,15 +42,20 @@ class ClusterView {
     void note_failure(std::size_t node);
     // True if the node has recently failed to answer.
     bool is_silent(std::size_t node) const;
+    // Another node has named this one as the leader. It becomes leader(), unless it has not
+    // answered since its last failure: the fault may be between it and this process only. The view
+    // then asks it again.
+    void follow(std::size_t named);
     // The node at which an overdue call to `node` should be repeated. Nothing while that node may
     // still be working on it, or no other one could.
-    std::optional<std::size_t> replacement_for(std::size_t node) const;
+    std::optional<std::size_t> replacement_for(std::size_t node, bool is_read);
 
   private:
     struct Report {
         std::int64_t at_us = 0;
         bool has_answered = false;
         bool leads = false;
+        bool knows_leader = false;
         std::uint64_t term = 0;
     };
     struct Node {
@@ -59,16 +64,21 @@ class ClusterView {
         std::optional<Report> report;
     };
 
+    void ask(std::size_t node);
     void take_answer(std::size_t node, const ServiceResult& result);
     // Null if the last report is too old.
     const Report* recent_report(std::size_t node) const;
     // The node that leads in the highest term that any node has reported.
     std::optional<std::size_t> reported_leader() const;
+    // A node that answers, and forwards calls to a leader.
+    std::optional<std::size_t> forwarding_node() const;
 
     Scheduler& scheduler_;
     const Kind kind_;
     std::vector<Node> nodes_;
     Leader leader_;
+    // The follower to which calls were last moved. They leave it as soon as a leader answers.
+    std::optional<std::size_t> detour_;
     std::int64_t next_round_us_ = 0;
     Lifetime lifetime_;
 };

@@ -100,6 +100,7 @@ ServiceRequest relayed(const JSONRequest& request) {
         outgoing.headers.set(write_number_header, *number);
         outgoing.idempotent = true;
     }
+    if (request.header(repeat_header)) outgoing.headers.set(repeat_header, "1");
     return outgoing;
 }
 

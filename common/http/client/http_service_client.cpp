@@ -1,6 +1,5 @@
 #include "common/http/client/http_service_client.h"
 
-#include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/epoll.h>
@@ -8,7 +7,6 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstring>
 
 #include "common/http/client/batching.h"
 #include "common/http/client/failed_handshake.h"
@@ -21,8 +19,8 @@ namespace {
 
 constexpr std::size_t read_bytes = 64 * 1024;
 constexpr std::int64_t idle_check_ms = 5'000;
-// Containers may get a new address, so names are resolved again after this time and every failure.
-constexpr std::int64_t address_lifetime_us = 5'000'000;
+// The time for an address of a name that has further ones (RFC 8305, section 5).
+constexpr std::int64_t next_address_ms = 200;
 
 bool is_event_stream(std::string_view type) {
     return type.starts_with("text/event-stream");
@@ -41,17 +39,12 @@ bool is_long(const ResponseParser& parser) {
     return parser.body_bytes() + parser.body_left_bytes() > limits::response_piece_bytes;
 }
 
-std::shared_ptr<const ResolvedAddress> resolve_name(const ServiceURL& url) {
-    addrinfo hints{};
-    hints.ai_socktype = SOCK_STREAM;
-    hints.ai_flags = AI_NUMERICSERV;
-    addrinfo* found = nullptr;
-    const std::string port = std::to_string(url.port);
-    if (::getaddrinfo(url.host.c_str(), port.c_str(), &hints, &found) != 0) return nullptr;
-    const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owned(found, &::freeaddrinfo);
-    auto address = std::make_shared<ResolvedAddress>();
-    std::memcpy(&address->storage, found->ai_addr, found->ai_addrlen);
-    address->size = found->ai_addrlen;
+sockaddr_storage with_port(sockaddr_storage address, std::uint16_t port) {
+    if (address.ss_family == AF_INET6) {
+        reinterpret_cast<sockaddr_in6&>(address).sin6_port = htons(port);
+    } else {
+        reinterpret_cast<sockaddr_in&>(address).sin_port = htons(port);
+    }
     return address;
 }
 
@@ -64,17 +57,35 @@ ClientConnection::~ClientConnection() {
     close_socket();
 }
 
-void ClientConnection::connect(const ResolvedAddress& address, ClusterTLS* tls, std::string peer) {
-    address_ = address;
-    peer_ = std::move(peer);
-    if (tls != nullptr && !is_localhost(address_text(address.storage))) tls_ = tls;
-    if (tls_ != nullptr && tls_->mode() != TLSMode::off) session_ = tls_->client_session();
-    open_socket();
+void ClientConnection::connect(NameCache::Addresses addresses, const ServiceURL& url,
+                               ClusterTLS* tls) {
+    untried_ = std::move(addresses);
+    url_ = url;
+    offered_tls_ = tls;
+    try_next_address();
+}
+
+// Leaves no socket if all remaining addresses fail at once.
+void ClientConnection::try_next_address() {
+    close_socket();
+    while (!socket_.valid() && !untried_.empty()) {
+        address_ = untried_.front();
+        untried_.erase(untried_.begin());
+        tls_ = is_localhost(address_text(address_.storage)) ? nullptr : offered_tls_;
+        const bool has_tls = tls_ != nullptr && tls_->mode() != TLSMode::off;
+        session_ = has_tls ? tls_->client_session() : nullptr;
+        open_socket();
+    }
+}
+
+void ClientConnection::connect_failed() {
+    try_next_address();
+    if (!socket_.valid()) fail(ServiceFailure::unreachable);
 }
 
 void ClientConnection::connect_as_stranger(const ClientConnection& failed) {
     address_ = failed.address_;
-    peer_ = failed.peer_;
+    url_ = failed.url_;
     tls_ = failed.tls_;
     is_stranger_ = true;
     open_socket();
@@ -86,15 +97,17 @@ void ClientConnection::open_socket() {
     if (!socket_.valid()) return;  // exchange() will fail
     const int on = 1;
     ::setsockopt(socket_.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-    const int result = ::connect(
-        socket_.get(), reinterpret_cast<const sockaddr*>(&address_.storage), address_.size);
+    const sockaddr_storage peer = with_port(address_.storage, url_.port);
+    const int result =
+        ::connect(socket_.get(), reinterpret_cast<const sockaddr*>(&peer), address_.size);
     if (result != 0 && errno != EINPROGRESS) {
         socket_.reset();
         return;
     }
     state_ = State::connecting;
-    connect_timer_ = loop_.call_after_ms(limits::connect_timeout_ms,
-                                         [this] { fail(ServiceFailure::unreachable); });
+    connect_timer_ =
+        loop_.call_after_ms(untried_.empty() ? limits::connect_timeout_ms : next_address_ms,
+                            [this] { connect_failed(); });
     watch();
 }
 
@@ -115,8 +128,9 @@ void ClientConnection::exchange(std::string bytes, bool head_request, bool takes
 
 void ClientConnection::connected() {
     loop_.cancel(connect_timer_);
+    untried_.clear();
     if (session_ == nullptr) {
-        if (tls_ != nullptr) plain_note_ = tls_->note_plain(peer_);
+        if (tls_ != nullptr) plain_note_ = tls_->note_plain(url_.authority());
         send_request();
         return;
     }
@@ -177,12 +191,7 @@ void ClientConnection::on_io(std::uint32_t events) {
         int error = 0;
         socklen_t size = sizeof error;
         ::getsockopt(socket_.get(), SOL_SOCKET, SO_ERROR, &error, &size);
-        if (error != 0) {
-            fail(ServiceFailure::unreachable);
-            return;
-        }
-        connected();
-        return;
+        return error == 0 ? connected() : connect_failed();
     }
     if ((events & EPOLLOUT) != 0) flush();
     // After a fallback to plain, the events belong to the previous socket.
@@ -387,9 +396,14 @@ void ClientConnection::close_socket() {
     plain_note_ = nullptr;
 }
 
-HTTPServiceClient::HTTPServiceClient(EventLoop& loop, Executor& resolver, ServiceURL url,
+HTTPServiceClient::HTTPServiceClient(EventLoop& loop, NameCache& names, ServiceURL url,
                                      ClusterTLS* tls)
-    : loop_(loop), resolver_(resolver), url_(std::move(url)), tls_(tls) {
+    : loop_(loop),
+      names_(names),
+      url_(std::move(url)),
+      has_public_name_(is_public_name(url_.host)),
+      tls_(tls) {
+    names_.add(url_.host);
     idle_timer_ = loop_.call_after_ms(idle_check_ms, [this] { close_idle(); });
 }
 
@@ -410,6 +424,7 @@ void HTTPServiceClient::send(ServiceRequest request, Callback callback) {
         callback({ServiceFailure::overloaded, {}});
         return;
     }
+    if (has_public_name_) request.headers.set(process_header, "1");
     if (request.trace) continue_trace(request, callback);
     waiting_.push_back(std::make_shared<Call>(*this, std::move(request), std::move(callback)));
     start_waiting();
@@ -418,11 +433,14 @@ void HTTPServiceClient::send(ServiceRequest request, Callback callback) {
 void HTTPServiceClient::time_out(const CallPointer& call) {
     std::erase(waiting_, call);
     const bool is_unconnected = call->connection ? call->connection->is_connecting() : resolving_;
-    if (call->connection != nullptr) call->connection->abort();
+    if (call->connection != nullptr) {
+        if (is_unconnected) names_.note_unreachable(url_.host);
+        call->connection->abort();
+    }
     finish(call, {is_unconnected ? ServiceFailure::unreachable : ServiceFailure::timed_out, {}});
 }
 
-void HTTPServiceClient::start_waiting() {
+void HTTPServiceClient::start_waiting(NameCache::Addresses addresses) {
     while (!waiting_.empty()) {
         std::shared_ptr<ClientConnection> connection;
         const bool is_reused = !idle_.empty();
@@ -431,12 +449,10 @@ void HTTPServiceClient::start_waiting() {
             idle_.pop_back();
         } else {
             if (pool_.size() >= limits::max_pooled_connections) return;
-            if (address_ == nullptr || loop_.now_us() > address_expires_us_) {
-                resolve();
-                return;
-            }
+            if (addresses.empty()) addresses = names_.current(url_.host);
+            if (addresses.empty()) return resolve();
             connection = add_connection();
-            connection->connect(*address_, tls_, url_.authority());
+            connection->connect(addresses, url_, tls_);
         }
         const CallPointer call = std::move(waiting_.front());
         waiting_.pop_front();
@@ -470,23 +486,13 @@ void HTTPServiceClient::send_over(const CallPointer& call,
 }
 
 void HTTPServiceClient::resolve() {
-    if (resolving_) return;
-    // The guard is checked on the loop's thread.
-    auto finish = lifetime_.guard([this](const auto& address) { resolved(address); });
-    resolving_ = resolver_.submit([finish, url = url_, &loop = loop_] {
-        loop.post([finish, address = resolve_name(url)]() mutable { finish(address); });
-    });
-    if (!resolving_) resolved(nullptr);
+    if (std::exchange(resolving_, true)) return;
+    names_.find(url_.host, lifetime_.guard([this](const auto& found) { resolved(found); }));
 }
 
-void HTTPServiceClient::resolved(std::shared_ptr<const ResolvedAddress> address) {
+void HTTPServiceClient::resolved(const NameCache::Addresses& addresses) {
     resolving_ = false;
-    address_ = std::move(address);
-    address_expires_us_ = loop_.now_us() + address_lifetime_us;
-    if (address_ != nullptr) {
-        start_waiting();
-        return;
-    }
+    if (!addresses.empty()) return start_waiting(addresses);
     const auto failed = std::exchange(waiting_, {});
     for (const auto& call : failed) finish(call, {ServiceFailure::unreachable, {}});
 }
@@ -513,6 +519,7 @@ void HTTPServiceClient::answered(const CallPointer& call, ClientConnection::Exch
                                  bool is_reused) {
     const auto connection = std::exchange(call->connection, nullptr);
     if (exchange.failure == ServiceFailure::none) {
+        if (!is_reused) names_.note_reached(url_.host, connection->address());
         if (exchange.response.stream) leave_pool(connection);
         finish(call, std::move(exchange));
         return;
@@ -524,10 +531,10 @@ void HTTPServiceClient::answered(const CallPointer& call, ClientConnection::Exch
         return;
     }
     if (exchange.handshake_failure) {
-        report_failed_handshake(call, *exchange.handshake_failure);
+        report_failed_handshake(call, *exchange.handshake_failure, connection->address());
         return;
     }
-    if (exchange.failure == ServiceFailure::unreachable) address_ = nullptr;
+    if (exchange.failure == ServiceFailure::unreachable) names_.note_unreachable(url_.host);
     const bool safe = !exchange.was_sent || call->request.idempotent;
     if (is_reused && safe && !call->retried) {
         call->retried = true;
@@ -550,25 +557,25 @@ void HTTPServiceClient::repeat_as_stranger(const CallPointer& call,
     send_over(call, connection, false);
 }
 
-void HTTPServiceClient::report_failed_handshake(const CallPointer& call,
-                                                TLSSession::State failure) {
+void HTTPServiceClient::report_failed_handshake(const CallPointer& call, TLSSession::State failure,
+                                                const ResolvedAddress& address) {
     tls_->warn_of_failure(url_.authority(), reason_of_failure(failure), loop_.now_us());
-    if (const auto notice = plain_notice_for(call->request)) send_notice(*notice);
+    if (const auto notice = plain_notice_for(call->request)) send_notice(*notice, address);
     // The response would claim that the first try had no effect.
     finish(call, call->was_sent ? ServiceResult{ServiceFailure::lost, {}}
                                 : ServiceResult{ServiceFailure::none, response_for(failure)});
 }
 
-void HTTPServiceClient::send_notice(const ServiceRequest& notice) {
+void HTTPServiceClient::send_notice(const ServiceRequest& notice, const ResolvedAddress& address) {
     const std::int64_t now_us = loop_.now_us();
     const bool is_early = notice_ && now_us - noticed_us_ < limits::notice_interval_ms * 1000;
-    if (address_ == nullptr || is_early) return;
+    if (is_early) return;
     if (notice_ != nullptr) notice_->abort();
     noticed_us_ = now_us;
     std::string text;
     append_request(text, notice, url_.authority(), false);
     notice_ = std::make_shared<ClientConnection>(loop_, nullptr);
-    notice_->connect(*address_);
+    notice_->connect({address}, url_);
     notice_->exchange(std::move(text), false, false, nullptr);
 }
 

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <sys/socket.h>
-
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -11,6 +9,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "common/http/client/name_cache.h"
 #include "common/http/client/service_client.h"
 #include "common/http/output_queue.h"
 #include "common/http/parser.h"
@@ -20,14 +19,8 @@
 #include "common/runtime/event_loop.h"
 #include "common/runtime/file_descriptor.h"
 #include "common/runtime/lifetime.h"
-#include "common/runtime/worker.h"
 
 namespace gavel {
-
-struct ResolvedAddress {
-    sockaddr_storage storage{};
-    socklen_t size = 0;
-};
 
 // One connection to a service. Sends one request after the other.
 // Loop thread only; owned by its HTTPServiceClient.
@@ -45,9 +38,9 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
     ClientConnection(EventLoop& loop, Released released);
     ~ClientConnection() override;
 
-    // Starts to connect. exchange() may be called immediately. `tls` is borrowed; null: the
-    // connection is plain. `peer` is the name for ClusterTLS::note_plain().
-    void connect(const ResolvedAddress& address, ClusterTLS* tls = nullptr, std::string peer = {});
+    // Starts to connect to the port of `url`, at one address after the other until one accepts.
+    // exchange() may be called immediately. `tls` is borrowed; null: the connection is plain.
+    void connect(NameCache::Addresses addresses, const ServiceURL& url, ClusterTLS* tls = nullptr);
     // Starts to connect without TLS to the peer that has refused the key of `failed`.
     void connect_as_stranger(const ClientConnection& failed);
     // True after connect_as_stranger(). No request on this connection may contain the secret.
@@ -58,6 +51,7 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
     // Closes the connection without calling `answered`.
     void abort();
 
+    const ResolvedAddress& address() const { return address_; }
     bool is_connecting() const { return state_ == State::connecting; }
     std::int64_t idle_since_us() const { return idle_since_us_; }
 
@@ -73,6 +67,8 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
         closed
     };
 
+    void try_next_address();
+    void connect_failed();
     void open_socket();
     void connected();
     void continue_handshake(std::string_view bytes);
@@ -100,8 +96,10 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
     TimerId connect_timer_;  // also limits the handshake
 
     ResolvedAddress address_;
-    ClusterTLS* tls_ = nullptr;
-    std::string peer_;
+    NameCache::Addresses untried_;
+    ServiceURL url_;
+    ClusterTLS* offered_tls_ = nullptr;
+    ClusterTLS* tls_ = nullptr;            // null for an address of this machine
     std::unique_ptr<TLSSession> session_;  // null: the connection is plain
     std::shared_ptr<void> plain_note_;
     bool is_stranger_ = false;
@@ -121,8 +119,8 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
     std::uint64_t completed_streams_ = 0;
 };
 
-// Sends requests to a service over HTTP/1.1, with a pool of persistent connections. Runs on the
-// loop's thread, except for name resolution, which blocks and runs on the given executor.
+// Sends requests to a service over HTTP/1.1, with a pool of persistent connections. Borrows the
+// cache of names.
 //
 // If a persistent connection fails, because the service may have closed it while it was idle, the
 // request is sent a second time over a new connection. This requires that nothing of it was sent,
@@ -134,8 +132,7 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
 // secret. After any other failed handshake the caller gets a response from failed_handshake.h.
 class HTTPServiceClient : public ServiceClient {
   public:
-    HTTPServiceClient(EventLoop& loop, Executor& resolver, ServiceURL url,
-                      ClusterTLS* tls = nullptr);
+    HTTPServiceClient(EventLoop& loop, NameCache& names, ServiceURL url, ClusterTLS* tls = nullptr);
     ~HTTPServiceClient() override;
     HTTPServiceClient(const HTTPServiceClient&) = delete;
     HTTPServiceClient& operator=(const HTTPServiceClient&) = delete;
@@ -159,25 +156,28 @@ class HTTPServiceClient : public ServiceClient {
     using CallPointer = std::shared_ptr<Call>;
 
     void time_out(const CallPointer& call);
-    void start_waiting();
+    // `addresses`: for new connections; none: ask the cache.
+    void start_waiting(NameCache::Addresses addresses = {});
     std::shared_ptr<ClientConnection> add_connection();
     void send_over(const CallPointer& call, const std::shared_ptr<ClientConnection>& connection,
                    bool is_reused);
     void resolve();
-    void resolved(std::shared_ptr<const ResolvedAddress> address);
+    void resolved(const NameCache::Addresses& addresses);
     void released(const std::shared_ptr<ClientConnection>& connection, bool reusable);
     void answered(const CallPointer& call, ClientConnection::Exchange exchange, bool is_reused);
     void repeat_as_stranger(const CallPointer& call, const ClientConnection& failed);
-    void report_failed_handshake(const CallPointer& call, TLSSession::State failure);
-    void send_notice(const ServiceRequest& notice);
+    void report_failed_handshake(const CallPointer& call, TLSSession::State failure,
+                                 const ResolvedAddress& address);
+    void send_notice(const ServiceRequest& notice, const ResolvedAddress& address);
     void leave_pool(const std::shared_ptr<ClientConnection>& connection);
     static void finish(const CallPointer& call, ServiceResult result);
     void close_idle();
 
     EventLoop& loop_;
     std::shared_ptr<Deadlines> deadlines_ = std::make_shared<Deadlines>(loop_);
-    Executor& resolver_;
+    NameCache& names_;
     const ServiceURL url_;
+    const bool has_public_name_;  // so its requests need process_header
     ClusterTLS* const tls_;
 
     std::vector<std::shared_ptr<ClientConnection>> idle_;  // the most recently used one is last
@@ -189,8 +189,6 @@ class HTTPServiceClient : public ServiceClient {
     std::shared_ptr<ClientConnection> notice_;  // of the last plain notice
     std::int64_t noticed_us_ = 0;
 
-    std::shared_ptr<const ResolvedAddress> address_;
-    std::int64_t address_expires_us_ = 0;
     bool resolving_ = false;
 
     TimerId idle_timer_;

@@ -26,7 +26,7 @@ void append_request(std::string& out, const ServiceRequest& request, std::string
         append_field(out, caller_header, to_header(request.caller));
     }
     append_fields(out, request.headers);
-    if (repeated) append_field(out, repeat_header, "1");
+    if (repeated && !request.headers.find(repeat_header)) append_field(out, repeat_header, "1");
     out += head_end;
     out += request.body;
 }

@@ -93,7 +93,8 @@ void RequestGuard::check(JSONRequest& request) const {
     }
     if (is_health_check(request.path())) return;
     const auto host = headers.find("Host").value_or("");
-    if (!options_.open_to_all && !host.empty() && !is_own_name(host)) {
+    if (!options_.open_to_all && !host.empty() && !is_own_name(host) &&
+        !headers.find(process_header)) {
         throw HTTPError(421, "unknown host name in Host; set PUBLIC_URL if it is this server's");
     }
     check_site(request);

@@ -19,7 +19,7 @@ inline constexpr const char* house_client_header = "Gavel-Forwarded-For";
 //
 // 1. `Host` is a name of this server, or one that the public DNS cannot resolve: else 421. Without
 //    this rule, a web page whose name resolves to this server (DNS rebinding) would have the same
-//    origin as the server's own pages.
+//    origin as the server's own pages. A request with process_header comes from no page.
 // 2. A write from a browser comes from a page of this server: else 403. The rule is that of Go's
 //    net/http CrossOriginProtection: `Sec-Fetch-Site`, or `Origin` where that is missing. A request
 //    with neither header does not come from a browser. Pages from `cors_origins` may write with a

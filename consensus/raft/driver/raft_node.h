@@ -29,6 +29,7 @@ struct NodeSettings {
     std::string join_url;                 // of a node of the cluster to join
     std::string advertised_url;  // the URL of this node; "": the address of its requests and `port`
     std::uint16_t port = 0;
+    bool listens_on_ipv4_only = false;
     std::string log_path;  // of the database
     std::int64_t heartbeat_ms = 1'000;
     std::int64_t election_min_ms = 1'500;
@@ -85,6 +86,8 @@ class RaftNode : public LogNode {
     // REQUIRES: the node has a driver.
     LeaderWatch& leader_watch() { return *leader_watch_; }
     const NodeIdentity& identity() const { return identity_; }
+    // See is_other_process().
+    const std::string& run_id() const { return run_id_; }
     // The lowest NodeSettings::version among the nodes that started the cluster, at that time. 0 if
     // one of them named none, or if this node joined later. Valid from the call of make_reader.
     std::uint8_t founders_version() const { return founders_version_; }
@@ -127,6 +130,7 @@ class RaftNode : public LogNode {
     void watch_leader();
     void follow_membership();
     void promote_learners();
+    void hand_over_if_uncalled();
     // True once the removal is committed.
     bool was_removed(NodeId id) const;
     // The reason why another node cannot be part of this cluster; nothing if it can.
@@ -140,6 +144,7 @@ class RaftNode : public LogNode {
 
     SqliteRaftStorage storage_;
     NodeIdentity identity_;
+    const std::string run_id_;
     mutable PeerLinks links_;  // client() opens a missing one
     std::unique_ptr<Bootstrap> bootstrap_;
     std::unique_ptr<Joining> joining_;
@@ -156,6 +161,7 @@ class RaftNode : public LogNode {
     Term last_term_ = 0;  // and the leader, of the last election
     NodeId last_leader_ = no_node;
     std::int64_t greeted_us_ = 0;
+    std::int64_t hands_over_again_us_ = 0;
     Lifetime lifetime_;  // last: no callback runs while the other members are destroyed
 };
 

@@ -7,6 +7,7 @@
 #include "common/base/crypto.h"
 #include "common/base/text.h"
 #include "common/http/json_request.h"
+#include "common/http/network_address.h"
 #include "common/logging/logging.h"
 #include "common/storage/migrations.h"
 
@@ -26,6 +27,22 @@ std::vector<LogMember> as_log_members(const std::vector<Member>& members) {
     all.reserve(members.size());
     for (const auto& member : members) all.push_back({member.id, member.process.url});
     return all;
+}
+
+// `calling` is the address from which this process has reached the database; "" for a Unix socket.
+std::string published_address(const std::string& calling, bool listens_on_ipv4_only) {
+    if (calling.empty()) return "127.0.0.1";
+    // A server on 0.0.0.0 also listens on ::1.
+    const bool is_ipv6 = calling.find(':') != std::string::npos && calling != "::1";
+    if (!is_ipv6 || !listens_on_ipv4_only) return calling;
+    std::string ipv4 = ipv4_beside(calling, interface_addresses());
+    if (!ipv4.empty()) return ipv4;
+    // The URL also identifies the process, so two machines must not share a loopback address.
+    service_logger("log")->warn(
+        "other machines cannot call this one, because it listens on IPv4 only and has no IPv4 "
+        "address beside {}; set BIND_ADDRESS=:: or ADVERTISE_URL",
+        calling);
+    return calling;
 }
 
 }  // namespace
@@ -70,9 +87,9 @@ void TableLogNode::open(const LogDatabase::Contents& contents) {
     options.core.self.url = settings_.advertised_url;
     options.core.patience += static_cast<std::uint32_t>(host_.random() % patience_spread);
     if (options.core.self.url.empty()) {
-        const ServiceURL own{contents.own_address.empty() ? "127.0.0.1" : contents.own_address,
-                             settings_.port};
-        options.core.self.url = "http://" + own.authority();
+        const std::string host =
+            published_address(contents.own_address, settings_.listens_on_ipv4_only);
+        options.core.self.url = ServiceURL{host, settings_.port}.text();
     }
     log_id_ = contents.log_id;
     try {

@@ -26,6 +26,7 @@ class TableLogNode : public LogNode {
         std::uint16_t port = 0;
         std::string token;  // the secret of the installation
         std::uint64_t snapshot_interval_entries = 200'000;
+        bool listens_on_ipv4_only = false;
     };
 
     TableLogNode(Host& host, Settings settings, MakeReader make_reader);

@@ -49,6 +49,7 @@ bool BiddingDetour::may_repeat(const Bid& bid, bool may_have_arrived) const {
 
 void BiddingDetour::repeat(const BidPointer& bid, bool may_have_arrived) {
     bid->request.timeout_ms -= (scheduler_.now_us() - bid->sent_us) / 1000;
+    if (may_have_arrived) bid->request.headers.set(repeat_header, "1");
     auctions_.send(std::move(bid->request),
                    [callback = close(bid), may_have_arrived](ServiceResult result) {
                        // This failure says nothing about the first try.
