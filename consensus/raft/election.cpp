@@ -177,7 +177,7 @@ void RaftCore::become_leader() {
 }
 
 void RaftCore::tick_leader() {
-    if (!quorum_heard_within(config_.election_ticks_max)) {
+    if (!quorum_heard_within(config_.election_ticks_max) && !mutated("deaf_leader_stays")) {
         return become_follower(hard_state_.term, no_node);
     }
     if (transfer_target_ != no_node && ++transfer_elapsed_ >= config_.election_ticks_min) {

@@ -37,6 +37,13 @@ std::optional<std::string> refusal_in(const ServiceResult& result) {
     return why.empty() ? "refused by another node" : why;
 }
 
+bool is_other_process(const nlohmann::json& one, const nlohmann::json& other) {
+    const auto differs = [&](const char* name) {
+        return one.value(name, nlohmann::json()) != other.value(name, nlohmann::json());
+    };
+    return one.is_object() && other.is_object() && !differs("disk_id") && differs("run_id");
+}
+
 nlohmann::json members_to_json(const Membership& membership) {
     auto members = nlohmann::json::array();
     for (const auto& member : membership.members()) {

@@ -115,6 +115,7 @@ void MemberSearch::send(const std::string& url, ServiceClient::Callback then) {
     auto greeting = self_.to_json();
     greeting["url"] = options_.advertised_url;
     greeting["port"] = options_.port;
+    greeting["run_id"] = options_.run_id;
     ServiceRequest request = hello_request(self_, options_.caller);
     request.body = json_text(greeting);
     ServiceClient* client = nullptr;
@@ -149,7 +150,7 @@ void MemberSearch::note_greeting(NodeId from, const nlohmann::json& greeting,
     std::string url = text_at(greeting, "url");
     const auto port = greeting.value("port", nlohmann::json());
     if (url.empty() && port.is_number_unsigned() && port != 0) {
-        url = "http://" + ServiceURL{peer, port.get<std::uint16_t>()}.authority();
+        url = ServiceURL{peer, port.get<std::uint16_t>()}.text();
     }
     const auto sender = others_.find(from);
     if (sender == others_.end() || !is_node_url(url)) return;

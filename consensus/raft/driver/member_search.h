@@ -34,6 +34,7 @@ class MemberSearch {
         // If advertised_url is empty, the other members try this port on the host that the greeting
         // came from; 0: none.
         std::uint16_t port = 0;
+        std::string run_id;  // see is_other_process()
         Headers caller;
     };
     // Receives the results of the greetings that were sent to the addresses in the log.

@@ -22,6 +22,9 @@ constexpr std::size_t max_queued_messages = 1'024;
 constexpr std::int64_t hold_ms = 100;
 // Below max_in_flight: otherwise a node with all its requests waiting here could send nothing.
 constexpr std::size_t max_held = 2;
+constexpr const char* cannot_call_header = "Gavel-Cannot-Call";
+// After its last request, messages wait this long for the next one of a node that cannot be called.
+constexpr std::int64_t next_request_us = 3 * hold_ms * 1000;
 constexpr std::int64_t min_timeout_ms = 250;
 constexpr std::int64_t max_timeout_ms = 2'000;
 // Above the timeout of every request to another node.
@@ -157,13 +160,17 @@ std::string PeerLinks::url(NodeId peer) const {
     return found == links_.end() ? "" : found->second.url;
 }
 
-void PeerLinks::hold(NodeId peer, Responder respond) {
+void PeerLinks::hold(NodeId peer, Responder respond, bool is_probe) {
     // A node that joins may not know the URL of the leader yet: it can only answer its requests.
     if (links_.count(peer) == 0 && links_.size() >= limits::max_members) {
         respond(bundle_response({}));
         return;
     }
     auto& link = links_[peer];
+    const std::int64_t now_us = scheduler_.now_us();
+    link.uncalled_since_us.reset();
+    link.calls_again_until_us = now_us + next_request_us;
+    if (is_probe && !link.calls_fail) return respond(bundle_response({}));
     const auto timeout = scheduler_.call_after_ms(hold_ms, lifetime_.guard([this, peer] {
         // The requests of a node are answered in order, so this is the oldest.
         const auto found = links_.find(peer);
@@ -171,6 +178,17 @@ void PeerLinks::hold(NodeId peer, Responder respond) {
     }));
     link.held.push_back({std::move(respond), timeout});
     if (link.held.size() > max_held) answer_oldest(link, {});
+    if (link.client != nullptr && now_us >= link.next_probe_us && link.in_flight < max_in_flight) {
+        post(peer, link, false);
+    }
+    if (is_probe) flush(peer, link);
+}
+
+bool PeerLinks::cannot_be_called_by(NodeId peer, std::int64_t for_ms) const {
+    const auto found = links_.find(peer);
+    if (found == links_.end()) return false;
+    const auto& since_us = found->second.uncalled_since_us;
+    return since_us && scheduler_.now_us() - *since_us >= for_ms * 1000;
 }
 
 void PeerLinks::send(Message message) {
@@ -190,11 +208,11 @@ void PeerLinks::flush(NodeId peer, Link& link) {
     while (!link.queue.empty()) {
         if (!link.held.empty()) {
             answer_oldest(link, next_bundle(link));
-        } else if (link.client != nullptr && link.in_flight < max_in_flight) {
-            post(peer, link);
-        } else {
-            return;
+            continue;
         }
+        if (link.calls_fail && scheduler_.now_us() < link.calls_again_until_us) return;
+        if (link.client == nullptr || link.in_flight >= max_in_flight) return;
+        post(peer, link, true);
     }
 }
 
@@ -216,16 +234,23 @@ void PeerLinks::answer_oldest(Link& link, std::string bundle) {
     const Held held = std::move(link.held.front());
     link.held.pop_front();
     scheduler_.cancel(held.timeout);
-    held.respond(bundle_response(std::move(bundle)));
+    Response response = bundle_response(std::move(bundle));
+    if (link.calls_fail) response.headers.set(cannot_call_header, "1");
+    held.respond(std::move(response));
 }
 
-void PeerLinks::post(NodeId peer, Link& link) {
-    const char* const route = route_of(link.queue.front().type);
-    // An unreachable node must not block requests for longer than an election.
-    const auto timeout_ms = std::clamp(options_.heartbeat_ms, min_timeout_ms, max_timeout_ms);
+void PeerLinks::post(NodeId peer, Link& link, bool has_messages) {
+    const char* const route =
+        route_of(has_messages ? link.queue.front().type : MessageType::append_request);
+    // An unreachable node must not block requests for longer than an election. A probe ends before
+    // the next heartbeat, whose answer reports the failure.
+    const std::int64_t heartbeat_ms = options_.heartbeat_ms;
+    const auto timeout_ms = std::clamp(has_messages ? heartbeat_ms : heartbeat_ms * 3 / 4,
+                                       min_timeout_ms, max_timeout_ms);
+    link.next_probe_us = scheduler_.now_us() + std::max(heartbeat_ms / 2, min_timeout_ms) * 1000;
     ++link.in_flight;
     link.client->send(
-        request_to_node(route, next_bundle(link), caller_, timeout_ms),
+        request_to_node(route, has_messages ? next_bundle(link) : "", caller_, timeout_ms),
         lifetime_.guard([this, peer](const ServiceResult& result) { answered(peer, result); }));
 }
 
@@ -235,11 +260,16 @@ void PeerLinks::answered(NodeId peer, const ServiceResult& result) {
     auto& link = found->second;
     if (link.in_flight > 0) --link.in_flight;
     const auto& response = result.response;
-    if (result.ok() && response.status == 200 && !response.body.empty() && receive_) {
-        receive_(response.body, peer);
+    link.calls_fail = !result.ok() || response.status != 200;
+    if (link.calls_fail || !response.headers.find(cannot_call_header)) {
+        link.uncalled_since_us.reset();
+    } else if (!link.uncalled_since_us) {
+        link.uncalled_since_us = scheduler_.now_us();
     }
+    if (!link.calls_fail && !response.body.empty() && receive_) receive_(response.body, peer);
     if (result.ok() && response.status == 410 && removed_) removed_(error_in(response));
     flush(peer, link);
+    if (link.uncalled_since_us && link.in_flight == 0) post(peer, link, false);
 }
 
 }  // namespace gavel::raft

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -71,6 +72,11 @@ class RPCLog {
 // node is waiting here, they are its answer; otherwise they are a POST. So an acknowledgement is
 // the answer to its append, and needs no request of its own.
 //
+// Raft therefore works while only one of two nodes can call the other, and would not notice that
+// fault. So a node that is called also *probes* its caller, with an empty bundle. While its calls
+// fail, its answers have the header `Gavel-Cannot-Call`. The other node then always keeps a request
+// waiting there, so that messages can reach it.
+//
 // Loop thread only. Owns the clients, and borrows the scheduler.
 class PeerLinks : public Transport {
   public:
@@ -113,7 +119,12 @@ class PeerLinks : public Transport {
     std::string url(NodeId peer) const;
 
     // Keeps the request of a node open for a short time, to answer it with the next messages.
-    void hold(NodeId peer, Responder respond);
+    // `is_probe`: the request has no messages. It is kept only if this node cannot call that one.
+    void hold(NodeId peer, Responder respond, bool is_probe = false);
+
+    // True if the peer has reported for so long that it cannot call this node, and no call of it
+    // has arrived meanwhile.
+    bool cannot_be_called_by(NodeId peer, std::int64_t for_ms) const;
 
     void send(Message message) override;
     void flush() override;
@@ -131,12 +142,18 @@ class PeerLinks : public Transport {
         std::deque<Message> queue;
         std::deque<Held> held;
         std::size_t in_flight = 0;
+        bool calls_fail = false;
+        std::int64_t next_probe_us = 0;
+        std::int64_t calls_again_until_us = 0;  // a further request of the peer is expected
+        // Since when the peer's answers say that it cannot call this node.
+        std::optional<std::int64_t> uncalled_since_us;
     };
 
     // Deletes a client once all its requests are answered.
     void retire(std::unique_ptr<ServiceClient> client);
     void flush(NodeId peer, Link& link);
-    void post(NodeId peer, Link& link);
+    // Sends the next bundle, or a probe if `has_messages` is false.
+    void post(NodeId peer, Link& link, bool has_messages);
     void answered(NodeId peer, const ServiceResult& result);
     void answer_oldest(Link& link, std::string bundle);
     std::string next_bundle(Link& link) const;

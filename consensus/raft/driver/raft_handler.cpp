@@ -29,6 +29,14 @@ Response refusal_response(const Proposed& proposed) {
     return JSONResponse::unavailable(proposed.why.empty() ? "ask again soon" : proposed.why);
 }
 
+Response refusal_of_copy(NodeId id, const std::string& url) {
+    return JSONResponse::error(
+        409, std::string(copy_refusal) + " of that of node " + std::to_string(id) +
+                 ", which still runs at " + url +
+                 "; to add this machine to the cluster, start it with JOIN and an empty data "
+                 "folder");
+}
+
 // The same proposal will be accepted soon.
 bool is_temporary(ProposeError refusal) {
     return refusal == ProposeError::not_ready || refusal == ProposeError::change_pending ||
@@ -72,7 +80,7 @@ void RaftHandler::take_messages(const JSONRequest& request, const Responder& res
         require_from_service(request);
         const NodeId from = node_.admit(request.headers());
         node_.receive(request.body(), from);
-        node_.links().hold(from, respond);
+        node_.links().hold(from, respond, request.body().empty());
     } catch (const HTTPError& error) {
         log_refusal(error);
         throw;
@@ -90,7 +98,8 @@ void RaftHandler::watch(const JSONRequest& request, const Responder& respond) {
 }
 
 // An older node names its version only in an answer, so it is greeted in return. If it is refused
-// at its start, it ends with the text of the refusal.
+// at its start, it ends with the text of the refusal. A member is also greeted in return, at its
+// known address: if another process answers there with its disk id, the caller is a copy.
 void RaftHandler::hello(const JSONRequest& request, const Responder& respond) {
     require_from_service(request);
     Response welcome;
@@ -101,17 +110,24 @@ void RaftHandler::hello(const JSONRequest& request, const Responder& respond) {
     }
     const NodeId from = NodeIdentity::from_json(request.object()).node_id;
     ServiceClient* const client = node_.links().client(from);
-    if (welcome.status != 200 || client == nullptr || request.header(checks_versions_header)) {
+    const bool is_member = request.object().contains("run_id");
+    if (welcome.status != 200 || client == nullptr ||
+        (request.header(checks_versions_header) && !is_member)) {
         return respond(std::move(welcome));
     }
     ServiceRequest greeting = hello_request(node_.identity(), node_.caller_headers());
     greeting.timeout_ms = greet_back_timeout_ms;
-    client->send(std::move(greeting),
-                 lifetime_.guard([this, from, welcome, respond](const ServiceResult& result) {
-                     const std::string why =
-                         refusal_of_version(result, "node " + std::to_string(from));
-                     respond(why.empty() ? welcome : JSONResponse::error(409, why));
-                 }));
+    client->send(
+        std::move(greeting),
+        lifetime_.guard([this, from, is_member, welcome, respond,
+                         caller = request.object()](const ServiceResult& result) {
+            if (is_member) {
+                const bool is_copy = is_other_process(caller, try_parse_json(result.response.body));
+                return respond(is_copy ? refusal_of_copy(from, node_.url(from)) : welcome);
+            }
+            const std::string why = refusal_of_version(result, "node " + std::to_string(from));
+            respond(why.empty() ? welcome : JSONResponse::error(409, why));
+        }));
 }
 
 std::string RaftHandler::refusal_of_version(const ServiceResult& greeted,
@@ -197,9 +213,7 @@ void RaftHandler::add_member(const JSONRequest& request, const Responder& respon
         throw HTTPError(
             409, "JOIN points to the joining node itself; set it to the URL of another node");
     }
-    if (wanted.url.empty()) {
-        wanted.url = "http://" + request.peer() + ":" + std::to_string(wanted.port);
-    }
+    if (wanted.url.empty()) wanted.url = ServiceURL{request.peer(), wanted.port}.text();
     // The URL is added here, because the leader sees the address of the forwarding node.
     JSONRequest complete(request.method(), request.target(), json_text(wanted.to_json()),
                          request.headers());
@@ -242,8 +256,31 @@ void RaftHandler::call_back(const JoinRequest& request, const Responder& respond
             }
             const std::string why = refusal_of_version(result, "the node at " + request.url);
             if (!why.empty()) return respond(JSONResponse::error(409, why));
-            set_own_address(request, respond);
+            refuse_copy(request, answer, respond);
         }));
+}
+
+// A member that still answers at its address keeps it.
+void RaftHandler::refuse_copy(const JoinRequest& request, const nlohmann::json& caller,
+                              const Responder& respond) {
+    const Member* const member = node_.member_with_disk(request.disk_id);
+    const std::string url = member != nullptr ? MemberAddress::parse(member->address).url : "";
+    if (member != nullptr && member->id == node_.id()) {
+        if (caller.value("run_id", nlohmann::json()) == node_.run_id()) {
+            return set_own_address(request, respond);
+        }
+        return respond(refusal_of_copy(member->id, url.empty() ? request.asked_url : url));
+    }
+    if (url.empty() || url == request.url) return set_own_address(request, respond);
+    node_.links().client_for_one_request(url).send(
+        hello_request(node_.identity(), node_.caller_headers()),
+        lifetime_.guard(
+            [this, request, caller, respond, url, id = member->id](const ServiceResult& result) {
+                if (is_other_process(caller, try_parse_json(result.response.body))) {
+                    return respond(refusal_of_copy(id, url));
+                }
+                set_own_address(request, respond);
+            }));
 }
 
 // A machine that was alone learns its own URL from the first node that joins.

@@ -51,6 +51,9 @@ class RaftHandler : public JSONRequestHandler {
     bool forward_to_leader(const JSONRequest& request, const Responder& respond) const;
     // The steps of POST /raft/members, in this order.
     void call_back(const JoinRequest& request, const Responder& respond);
+    // `caller`: the answer of the joining node to call_back().
+    void refuse_copy(const JoinRequest& request, const nlohmann::json& caller,
+                     const Responder& respond);
     void set_own_address(const JoinRequest& request, const Responder& respond);
     void add_or_move(const JoinRequest& request, const Responder& respond);
     void confirm_member(const JoinRequest& request, const Responder& respond) const;

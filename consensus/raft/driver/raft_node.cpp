@@ -16,6 +16,8 @@ namespace {
 
 constexpr std::int64_t follow_ms = 100;
 constexpr std::int64_t greet_again_us = 1'000'000;
+// A leader that has only paused receives the waiting calls of its followers within this time.
+constexpr std::int64_t min_uncalled_ms = 250;
 constexpr std::int64_t ticks_per_heartbeat = 10;
 constexpr std::size_t max_append_bytes = 512 * 1024;
 constexpr std::size_t max_apply_bytes = 256 * 1024;
@@ -88,6 +90,7 @@ RaftNode::RaftNode(Host& host, const NodeSettings& settings, MakeReader make_rea
       identity_(load_identity(storage_, host.read_file(older_identity_file(settings.log_path)),
                               settings.id, canonical_peers(settings.peers),
                               to_hex(host.random_bytes(disk_id_bytes)))),
+      run_id_(to_hex(host.random_bytes(disk_id_bytes))),
       links_(host.loop(), {settings.heartbeat_ms, settings.log_data},
              [&host, secret = settings.token](const std::string& url) {
                  return std::make_unique<AuthenticatedServiceClient>(
@@ -162,8 +165,8 @@ void RaftNode::begin_alone() {
 }
 
 // A member also asks: its URL may have changed, or its data may belong to another cluster.
-// If it has other members, only its removal ends it: the majority may need it, and the mistake may
-// be the asked node's.
+// If it has other members, it ends only if it was removed or is a copy: the majority may need it,
+// and the mistake may be the asked node's.
 void RaftNode::join(const std::vector<std::string>& asked_urls, const std::string& own_url) {
     const bool is_member = driver_ != nullptr;
     std::vector<Joining::Contact> contacts;
@@ -179,8 +182,11 @@ void RaftNode::join(const std::vector<std::string>& asked_urls, const std::strin
         },
         [this, is_member](const std::string& why) {
             const bool is_removed = why.find(removed_refusal) != std::string::npos;
-            if (!is_member || is_alone() || is_removed || mutated("refuses_new_leaders"))
+            const bool is_copy = why.find(copy_refusal) != std::string::npos;
+            if (!is_member || is_alone() || is_removed || is_copy ||
+                mutated("refuses_new_leaders")) {
                 return fail(why);
+            }
             service_logger("raft")->warn("this node stays a member of its cluster, although {}",
                                          why);
         });
@@ -243,6 +249,7 @@ void RaftNode::open() {
         MemberSearch::Options{.join_url = settings_.join_url,
                               .advertised_url = settings_.advertised_url,
                               .port = settings_.peers.empty() ? settings_.port : std::uint16_t{0},
+                              .run_id = run_id_,
                               .caller = caller_headers()});
     greeted_us_ = scheduler_.now_us();
     links_.on_removed([this](const std::string& why) { end_removed(why); });
@@ -300,6 +307,8 @@ void RaftNode::greet_members(bool is_start) {
             if (result.ok() && result.response.status == 410) {
                 return end_removed(error_in(result.response));
             }
+            const auto why = refusal_in(result);
+            if (why && why->starts_with(copy_refusal)) return fail("this node is refused: " + *why);
         }
         if (is_start || (owner() == no_node && !linked_.is_voter(id()))) end_if_refused(results);
     });
@@ -346,6 +355,7 @@ void RaftNode::follow_membership() {
     if (scheduler_.now_us() > greeted_us_ + greet_again_us && lacks_contact()) greet_members(false);
     announce_address();
     promote_learners();
+    hand_over_if_uncalled();
     scheduler_.call_after_ms(follow_ms, lifetime_.guard([this] { follow_membership(); }));
 }
 
@@ -368,6 +378,32 @@ void RaftNode::promote_learners() {
     if (proposed.refusal == ProposeError::none) {
         service_logger("raft")->info("node {} has caught up and becomes a voter", next);
     }
+}
+
+// A leader that can call the others but cannot be called keeps its majority, although no write
+// reaches it. It hands over if the voters that can call it are no majority.
+void RaftNode::hand_over_if_uncalled() {
+    const auto& core = driver_->core();
+    if (!leads() || scheduler_.now_us() < hands_over_again_us_) return;
+    const auto patience_ms = std::max(settings_.election_min_ms / 3, min_uncalled_ms);
+    std::size_t callers = 1;
+    std::optional<PeerStatus> successor;
+    for (const auto& peer : core.peers()) {
+        if (!peer.recently_heard || !core.membership().is_voter(peer.id)) continue;
+        if (!links_.cannot_be_called_by(peer.id, patience_ms)) {
+            ++callers;
+        } else if (!successor || peer.match > successor->match) {
+            successor = peer;  // this node can call it, since the report was an answer
+        }
+    }
+    if (!successor || callers >= majority_of(core.membership().voters().size())) return;
+    if (mutated("uncalled_leader_stays")) return;
+    if (driver_->transfer_leadership(successor->id).refusal != ProposeError::none) return;
+    hands_over_again_us_ = scheduler_.now_us() + settings_.election_max_ms * 1000;
+    service_logger("raft")->warn(
+        "the other nodes cannot call this leader, so node {} takes over; check the firewall and "
+        "the address of this node",
+        successor->id);
 }
 
 bool RaftNode::was_removed(NodeId id) const {
@@ -496,6 +532,7 @@ Response RaftNode::greet(const nlohmann::json& greeting, const std::string& peer
     }
     auto answer = identity_.to_json();
     answer["version"] = settings_.version;
+    answer["run_id"] = run_id_;
     if (driver_ != nullptr && !driver_->core().membership().empty()) {
         answer["initial_members"] = members_to_json(initial_);
         answer["founders_version"] = founders_version_;

@@ -90,5 +90,43 @@ TEST_CASE("a read that waits for a crashed leader is answered by its successor")
     CHECK(confirmed == std::vector{true});
 }
 
+TEST_CASE("a leader that nobody can call hands over within one election timeout, and follows") {
+    for (const std::size_t size : {3, 5}) {
+        for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+            CAPTURE(size);
+            CAPTURE(seed);
+            testing::NodeCluster cluster(size, seed);
+            for (NodeId id = 1; id <= size; ++id) cluster.settings(id).fast_failover = seed > 1;
+            cluster.start_all();
+            const NodeId first = cluster.wait_for_leader();
+            cluster.run_ms(1'000 + 250 * static_cast<std::int64_t>(seed));
+            cluster.block_port(first);
+            cluster.run_ms(3'000);
+            REQUIRE_FALSE(cluster[first].leads());
+            const NodeId second = cluster.wait_for_leader();
+            cluster.propose("after");
+            cluster.wait_for_commands({"after"});
+            cluster.run_ms(10'000);
+            CHECK(cluster[second].leads());
+            CHECK(cluster[first].node->owner() == second);
+        }
+    }
+}
+
+TEST_CASE("a follower that nobody can call still makes a majority") {
+    testing::NodeCluster cluster(3);
+    cluster.start_all();
+    const NodeId leader = cluster.wait_for_leader();
+    const NodeId blocked = leader % 3 + 1;
+    cluster.block_port(blocked);
+    cluster.run_ms(5'000);
+    cluster.stop(blocked % 3 + 1);
+    cluster.run_ms(10'000);
+    REQUIRE(cluster[leader].leads());
+    cluster.propose("after");
+    cluster.run_ms(20);
+    CHECK(cluster[blocked].machine->commands() == std::vector<std::string>{"after"});
+}
+
 }  // namespace
 }  // namespace gavel::raft

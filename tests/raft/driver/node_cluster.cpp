@@ -62,7 +62,7 @@ class NodeCluster::Link : public ServiceClient {
             finish({ServiceFailure::timed_out, {}});
         });
         clock.call_after_ms(1, [&cluster = cluster_, from = from_, to = to_, request, finish] {
-            if (cluster.cuts_.count({from, to}) > 0) return;
+            if (cluster.cuts_.count({from, to}) > 0 || cluster.blocked_.contains(to)) return;
             if (!cluster.runs(to)) return finish({ServiceFailure::unreachable, {}});
             JSONRequest incoming(request.method, request.target, request.body, request.headers);
             const auto& secret = cluster.settings(to).token;

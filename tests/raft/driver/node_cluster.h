@@ -76,7 +76,12 @@ class NodeCluster {
     // Drops all requests and answers from one node to the other.
     void cut(NodeId from, NodeId to) { cuts_.insert({from, to}); }
     void isolate(NodeId id);
-    void heal() { cuts_.clear(); }
+    // Drops all requests to this node. Its own requests and their answers pass.
+    void block_port(NodeId id) { blocked_.insert(id); }
+    void heal() {
+        cuts_.clear();
+        blocked_.clear();
+    }
 
     // Advances the clock until the condition holds; fails the test after a minute.
     void run_until(const std::function<bool()>& condition);
@@ -101,6 +106,7 @@ class NodeCluster {
     std::map<NodeId, NodeSettings> settings_;
     std::map<NodeId, std::unique_ptr<Node>> nodes_;
     std::set<std::pair<NodeId, NodeId>> cuts_;
+    std::set<NodeId> blocked_;
     std::mt19937_64 random_;
 };
 

@@ -62,7 +62,8 @@ TEST_CASE("a message is the answer to a waiting request of its receiver") {
     Linking l;
     l.hold();
     l.send();
-    CHECK(l.peer->requests().empty());
+    REQUIRE(l.peer->requests().size() == 1);
+    CHECK(l.peer->last().body.empty());  // the probe
     REQUIRE(l.answers.size() == 1);
     CHECK(read_bundle(l.answers[0].body).size() == 1);
 }
@@ -118,6 +119,31 @@ TEST_CASE("the queue for a node that does not answer is limited: the oldest mess
         l.peer->fail(ServiceFailure::timed_out);
     }
     CHECK(waiting <= 1'024);
+}
+
+TEST_CASE("a node tells its caller that it cannot call it, until a probe succeeds") {
+    Linking l;
+    l.hold();
+    l.peer->fail(ServiceFailure::timed_out);
+    l.send();
+    CHECK(l.answers.back().headers.find("Gavel-Cannot-Call") == "1");
+    l.scheduler.advance_ms(500);
+    l.hold();
+    l.peer->answer(200, "");
+    l.send();
+    CHECK_FALSE(l.answers.back().headers.find("Gavel-Cannot-Call"));
+}
+
+TEST_CASE("a node that cannot be called keeps a request waiting, until a call arrives") {
+    Linking l;
+    l.send();
+    l.peer->answer(200, "", {{"Gavel-Cannot-Call", "1"}});
+    CHECK(l.peer->waiting() == 1);
+    CHECK_FALSE(l.links.cannot_be_called_by(2, 500));
+    l.scheduler.advance_ms(500);
+    CHECK(l.links.cannot_be_called_by(2, 500));
+    l.hold();
+    CHECK_FALSE(l.links.cannot_be_called_by(2, 0));
 }
 
 TEST_CASE("a message to an unknown node is dropped") {
