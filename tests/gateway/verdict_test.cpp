@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "services/gateway/health/bid_failures.h"
 #include "services/gateway/health/health_events.h"
 #include "services/gateway/health/limits.h"
 
@@ -84,6 +85,29 @@ TEST_CASE("Raft needs a leader, and a majority of voters with room on their disk
     CHECK(verdict_on(facts_of_nodes("Lxd")) == "down disk_full node_lost:2 node_disk_full:3");
     CHECK(verdict_on(facts_of_nodes("Xff")) == "down no_leader node_lost:1");
     CHECK(verdict_on(facts_of_nodes("ccc")) == "down no_leader");
+}
+
+TEST_CASE("failing bids make the verdict down, unless it has their cause") {
+    const auto with_failing_bids = [](std::string_view letters) {
+        HealthFacts facts = facts_of_nodes(letters);
+        facts.do_bids_fail = true;
+        return verdict_on(facts);
+    };
+    CHECK(with_failing_bids("Lff") == "down bids_failing");
+    CHECK(with_failing_bids("ccc") == "down no_leader");
+}
+
+TEST_CASE("failures of bids count when they outnumber decided bids for six seconds") {
+    constexpr std::int64_t second_us = 1'000'000;
+    BidFailures bids;
+    for (int bid = 0; bid < 100; ++bid) bids.note_failure(second_us);
+    CHECK_FALSE(bids.persist(8 * second_us));
+    bids.note_decision();
+    bids.note_failure(7 * second_us);
+    CHECK(bids.persist(8 * second_us));
+    CHECK_FALSE(bids.persist(23 * second_us));
+    for (int bid = 0; bid < 4; ++bid) bids.note_decision();
+    CHECK_FALSE(bids.persist(8 * second_us));
 }
 
 TEST_CASE("a confirmed leader proves a majority that the gateway cannot see") {

@@ -91,8 +91,10 @@ void WritePath::bid(const JSONRequest& request, std::uint64_t auction_id, BidInp
         add_bidder(object, bid.bidder);
         object.money(bid.is_maximum ? "max_amount" : "amount", bid.amount);
     }
-    send(target_of_bid(request, auction_id), request, auction_id, auction_path(auction_id, "bid"),
-         std::move(body), std::move(callback));
+    Target target = target_of_bid(request, auction_id);
+    target.is_for_bids = true;
+    send(target, request, auction_id, auction_path(auction_id, "bid"), std::move(body),
+         std::move(callback));
 }
 
 WritePath::Target WritePath::target_of_bid(const JSONRequest& request,
@@ -153,7 +155,13 @@ void WritePath::transmit(const Target& target, ServiceRequest&& outgoing,
         outgoing.timeout_ms = limits::behind_cluster_timeout_ms;
     }
     const std::uint64_t number = must_be_repeatable ? add_write_number(outgoing) : 0;
-    auto finish = lifetime_.guard([this, number, without_bids](Response& answer) {
+    auto finish = lifetime_.guard([this, number, without_bids,
+                                   is_bid = target.is_for_bids](Response& answer) {
+        if (is_bid && answer.status < 500) {
+            bid_failures_.note_decision();
+        } else if (is_bid && options_.clock != nullptr) {
+            bid_failures_.note_failure(options_.clock->now_us());
+        }
         const auto index = parse_number<std::uint64_t>(
             answer.headers.find("Gavel-Index").value_or(std::string_view()));
         acknowledged_index_ = std::max(acknowledged_index_, index.value_or(0));

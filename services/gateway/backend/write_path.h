@@ -15,6 +15,7 @@
 #include "common/runtime/task.h"
 #include "services/contract/input.h"
 #include "services/gateway/backend/auctions_view.h"
+#include "services/gateway/health/bid_failures.h"
 
 namespace gavel::gateway {
 
@@ -53,6 +54,7 @@ class WritePath {
         // A client of the auction service, if the bidding service would only pass each bid on; else
         // null. Bids without a trace then go to this client directly.
         ServiceClient* behind_bidding = nullptr;
+        const Scheduler* clock = nullptr;  // null: bid_failures() notes nothing
     };
 
     WritePath(ServiceClient& auctions, ServiceClient& bidding, const AuctionsView& view,
@@ -86,6 +88,7 @@ class WritePath {
     // The same as a task.
     Task<Response> call(ServiceRequest request);
 
+    BidFailures& bid_failures() { return bid_failures_; }
     std::uint64_t acknowledged_index() const { return acknowledged_index_; }
     // The auction service has another log, in which the index means nothing.
     void forget_acknowledged() { acknowledged_index_ = 0; }
@@ -97,6 +100,7 @@ class WritePath {
         const char* name = "";           // for clients
         bool waits_for_cluster = false;  // until there is a leader, so its answer takes longer
         bool is_transaction = false;
+        bool is_for_bids = false;
     };
 
     Target target_of_bid(const JSONRequest& request, std::uint64_t auction_id) const;
@@ -120,6 +124,7 @@ class WritePath {
     std::set<std::uint64_t> in_flight_;  // numbers; bounded by the queues of the clients
     std::uint64_t acknowledged_index_ = 0;
     std::set<std::uint64_t> corrected_;  // auctions; at most limits::max_unscreened_lots
+    BidFailures bid_failures_;
     Lifetime lifetime_;
 };
 

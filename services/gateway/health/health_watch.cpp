@@ -86,7 +86,11 @@ Task<> HealthWatch::run_round() {
 }
 
 void HealthWatch::decide() {
+    facts_.do_bids_fail =
+        parts_.bids != nullptr && parts_.bids->persist(parts_.host.loop().now_us());
     verdict_ = decide_health(facts_);
+    if (parts_.bids != nullptr && (!verdict_->is_log_writable || facts_.is_restore_waiting))
+        parts_.bids->forget();
     const std::int64_t now_s = parts_.host.wall_clock_us() / 1'000'000;
     events_.note_problems(verdict_->problems, now_s);
     if (const auto leader = parts_.cluster.leader()) {

@@ -11,6 +11,7 @@
 #include "common/http/client/service_client.h"
 #include "common/metrics/metrics_page.h"
 #include "common/runtime/task.h"
+#include "services/gateway/health/bid_failures.h"
 #include "services/gateway/health/health_events.h"
 #include "services/gateway/health/status.h"
 #include "services/gateway/health/verdict.h"
@@ -37,6 +38,7 @@ class HealthWatch {
         std::function<bool()> is_gateway_ready;
         // The id of the auction service's node in this process. Empty or 0: there is none.
         std::function<std::uint64_t()> own_node = {};
+        BidFailures* bids = nullptr;
     };
     enum class Reader : std::uint8_t { anybody, staff, manager };
 

@@ -48,6 +48,8 @@ class HealthJudge {
         if (auto obstacle = obstacle_of_log(facts)) {
             verdict_.is_log_writable = false;
             add(std::move(*obstacle), HealthState::down);
+        } else if (facts.do_bids_fail && !facts.is_restore_waiting && !facts.is_superseded) {
+            add({"bids_failing"}, HealthState::down);
         }
         check_nodes();
         check_services();

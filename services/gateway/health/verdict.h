@@ -54,6 +54,7 @@ struct HealthFacts {
     bool is_auction_service_ready = false;   // the node that this gateway reads from
     // A leader has answered a read, after a majority or the database had confirmed its leadership.
     bool is_leader_confirmed = false;
+    bool do_bids_fail = false;  // see BidFailures
     std::vector<Service> services;
     std::vector<Service> coordinators;
     Provider mail = Provider::fine;

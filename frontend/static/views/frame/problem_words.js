@@ -42,6 +42,8 @@ export function wordsForProblem(problem) {
   const words = {
     no_majority: [texts.health.noMajority, texts.health.withoutLog, NODES],
     no_leader: [texts.health.noLeader, texts.health.withoutLeader, NODES],
+    bids_failing: [texts.health.bidsFailing, texts.health.bidsFailingEffect,
+      'troubleshooting.html#machines-cannot-call-each-other'],
     no_database: [texts.health.noDatabase, texts.health.withoutLog, SERVICES],
     disk_full: [texts.health.diskFull, texts.health.withoutLog, DISK],
     disk_hangs: [texts.health.diskHangs, texts.health.withoutLog, ANY],
