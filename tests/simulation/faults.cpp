@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <numeric>
 #include <string>
 #include <utility>
@@ -239,6 +240,37 @@ bool Simulation::recovered() {
         if (core->commit_index() + 200 < near || core->applied_index() + 200 < near) return false;
     }
     return true;
+}
+
+// Every client must finish a new command while the fault lasts. The other voters are a majority,
+// and reach each other. REQUIRES: recovered()
+void Simulation::survive_one_way_fault() {
+    constexpr std::uint64_t step_us = 250'000;
+    constexpr int max_steps = 240;
+    // A membership change or the end of an earlier fault may still be under way.
+    run_until(now_us_ + 2 * profile_.fault_length_us);
+    const Node* const leads = leader();
+    if (leads == nullptr || leads->core->membership().voters().size() < 3) return;
+    const NodeId victim = random_.chance(70) ? leads->id : any_node().id;
+    const bool in = random_.chance(50);
+    const bool whole = random_.chance(70);
+    for (NodeId other = 1; other <= nodes_.size(); ++other) {
+        if (whole || random_.chance(50)) (in ? cut(other, victim) : cut(victim, other)) = true;
+    }
+    ++statistics_.faults["lasting one-way cut"];
+    const std::string fault =
+        "node " + std::to_string(victim) + (in ? " cannot receive" : " cannot send");
+    trace([&] { return "FAULT " + fault; });
+    // The command that a client is waiting for may have been committed already.
+    const auto before = acknowledged_;
+    const auto has_progressed = [&] {
+        return std::equal(before.begin(), before.end(), acknowledged_.begin(),
+                          [](auto earlier, auto now) { return now >= earlier + 2; });
+    };
+    for (int step = 0; !has_progressed(); ++step) {
+        if (step == max_steps) throw raft::InvariantBroken("Progress: none while " + fault);
+        run_until(now_us_ + step_us);
+    }
 }
 
 // Checks that no acknowledged command is missing.

@@ -29,6 +29,7 @@ constexpr const char* mutants[] = {
     "vote_counted_by_message",   // a duplicated vote counts twice
     "commit_past_new_entries",   // a follower commits entries that the message did not confirm
     "read_before_own_commit",    // a new leader answers reads before its no-op is committed
+    "deaf_leader_stays",         // a leader that receives nothing keeps sending heartbeats
 };
 
 void print(const Statistics& statistics) {

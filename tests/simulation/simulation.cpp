@@ -82,6 +82,7 @@ std::optional<std::string> Simulation::run() {
             run_until(now_us_ + second_us / 4);
         }
         verify_end();
+        survive_one_way_fault();
     } catch (const std::exception& error) {
         statistics_.simulated_us = now_us_;
         trace([&] { return "FAILED: " + std::string(error.what()); });

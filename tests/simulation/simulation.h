@@ -37,7 +37,8 @@ struct Statistics {
 
 // One seed: a cluster of production cores over simulated disks, network and time, with clients, an
 // operator and faults. In the first phase faults happen, and no guarantee may be broken. Then all
-// faults end, and the cluster must make progress. A seed always gives the same run.
+// faults end, and the cluster must make progress. At last one node loses its messages in one
+// direction for good, and the cluster must make progress again. A seed always gives the same run.
 class Simulation {
   public:
     Simulation(std::uint64_t seed, bool trace);
@@ -167,6 +168,7 @@ class Simulation {
     void heal_everything();
     bool recovered();
     void verify_end();
+    void survive_one_way_fault();
 
     template <typename Text>
     void trace(const Text& text) {

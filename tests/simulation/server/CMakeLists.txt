@@ -5,7 +5,7 @@ gavel_program(simulate_server LIGHT
           card_guests.cpp card_payers.cpp doorkeeper.cpp sim_stripe.cpp twins.cpp
           replacement.cpp sim_network.cpp simulate_server.cpp treasurer.cpp world.cpp
           live_cashier.cpp live_guests.cpp lot_watcher.cpp restoration.cpp saleroom.cpp installer.cpp
-          giving_couple.cpp raised_check.cpp restored_orders.cpp time_faults.cpp
+          giving_couple.cpp raised_check.cpp restored_orders.cpp time_faults.cpp blocked_leader.cpp
           seats/box_office.cpp seats/door_checks.cpp seats/restored_seats.cpp
           seats/ticket_buyers.cpp
           ../planted_mutant.cpp ../seed_runner.cpp

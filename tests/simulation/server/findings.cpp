@@ -117,6 +117,7 @@ constexpr struct {
     {"promotes_in_order", 42},
     {"runs_on_removed", 31},
     {"refuses_new_leaders", 5},
+    {"uncalled_leader_stays", 1},
     {"restores_share_generation", 1},
     {"waiting_lots_end", 1},
     {"receipts_ignore_restores", 1},
@@ -248,6 +249,7 @@ bool breaks(PlantedBug bug, Check check) {
         case PlantedBug::corrections_redate_gifts: return check == Check::gifts_stay;
         case PlantedBug::hammers_open_secrets: return check == Check::secrets_wait;
         case PlantedBug::change_without_majority:
+        case PlantedBug::uncalled_leader_stays:
         case PlantedBug::needs_every_participant: return check == Check::progress;
         case PlantedBug::forgets_acknowledged:
         case PlantedBug::promotes_in_order:

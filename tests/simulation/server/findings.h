@@ -126,6 +126,7 @@ enum class PlantedBug : std::uint8_t {
     promotes_in_order,    // a dead learner prevents the promotion of later ones: membership_changes
     runs_on_removed,      // a node does not end when it is removed: membership_changes
     refuses_new_leaders,  // and ends when their call back fails: members_stay
+    uncalled_leader_stays,  // a leader that nobody can call keeps leading: progress
     // In backups:
     restores_share_generation,  // ids_are_unique
     waiting_lots_end,           // restores_wait

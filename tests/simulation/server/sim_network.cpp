@@ -412,7 +412,7 @@ std::unique_ptr<Listener> SimNetwork::listen(const std::string& machine, SimThre
 }
 
 void SimNetwork::send(const std::shared_ptr<Call>& call, bool repeated) {
-    if (is_cut(call->from, call->machine())) {
+    if (is_cut(call->from, call->machine()) || blocks_.contains({call->from, call->machine()})) {
         // A new connection fails. On a kept one the request gets no answer until its timeout.
         if (queue_.happens(0.5)) {
             fail_later(call, ServiceFailure::unreachable, limits::connect_timeout_ms * 1000);

@@ -34,7 +34,13 @@ class SimNetwork {
     bool loses_answers_of_gateways = false;  // one in fifty; a planted bug
     // Drops all messages from one machine to the other. Streams between them break soon.
     void cut(const std::string& from, const std::string& to);
-    void heal() { cuts_.clear(); }
+    // Drops only the requests, like a firewall in front of the ports of `to`. That machine can
+    // still call `from`, and gets the answers.
+    void block_calls(const std::string& from, const std::string& to) { blocks_.insert({from, to}); }
+    void heal() {
+        cuts_.clear();
+        blocks_.clear();
+    }
     bool is_cut(const std::string& from, const std::string& to) const {
         return cuts_.count({from, to}) > 0;
     }
@@ -68,6 +74,7 @@ class SimNetwork {
     EventQueue& queue_;
     SimThread wire_;
     std::set<std::pair<std::string, std::string>> cuts_;
+    std::set<std::pair<std::string, std::string>> blocks_;
     std::map<std::string, SimListener*> listeners_;  // by host:port
     std::vector<std::weak_ptr<SimStream>> streams_;
     Watch watch_;

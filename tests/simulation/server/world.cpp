@@ -8,6 +8,7 @@
 #include "common/base/json.h"
 #include "common/http/headers.h"
 #include "tests/simulation/planted_mutant.h"
+#include "tests/simulation/server/blocked_leader.h"
 #include "tests/simulation/server/checks.h"
 #include "tests/simulation/server/clients.h"
 #include "tests/simulation/server/guests.h"
@@ -205,7 +206,7 @@ World::World(std::uint64_t seed, PlantedBug bug, bool trace)
         ++statistics_.checks;
         if (status == 500)
             report(Check::no_internal_error, machine + " answers " + target + " with 500");
-        if (us > settled_answer_limit_us && queue_.now_us() > settled_us) {
+        if (us > settled_answer_limit_us && queue_.now_us() > settled_us && !blocks_leader_) {
             report(Check::progress, machine + " answers " + target + " after " +
                                         std::to_string(us / 1000) + " ms, after the faults");
         }
@@ -424,6 +425,12 @@ std::optional<Finding> World::run() {
     if (!finding_) box_office_.check();
     if (!finding_) check_raised(*this, auction_nodes_.front());
     if (!finding_ && has_coordinators_) check_abandoned_transaction(*this);
+    const bool may_block = bug_ == PlantedBug::uncalled_leader_stays ||
+                           (bug_ == PlantedBug::none && !restores_backups_);
+    if (!finding_ && may_block && !log_is_in_database_) {
+        blocks_leader_ = true;
+        block_leader(*this);
+    }
     if (!finding_ && replaces_cluster_ && !log_is_in_database_ && auction_nodes_.size() > 1) {
         // The other services know only the first members.
         for (const auto& node : nodes_) {
@@ -581,8 +588,8 @@ void World::do_database_fault() {
 
 void World::do_fault() {
     if (log_is_in_database_ && queue_.happens(0.6)) return do_database_fault();
-    const std::int64_t kind = queue_.random(15);
-    const bool hits_the_log = kind == 12 || kind == 13;
+    const std::int64_t kind = queue_.random(16);
+    const bool hits_the_log = kind == 12 || kind == 13 || kind == 15;
     Node& node = any_node(hits_the_log ? auction_nodes_.size() : nodes_.size());
     const std::int64_t us = queue_.between(second_us / 2, 8 * second_us);
     const auto note = [this, &node](const char* name) {
@@ -631,6 +638,15 @@ void World::do_fault() {
             }
             undo_after(us, [this] { network_.heal(); });
             break;
+        case 15: {
+            const bool by_all = queue_.happens(0.5);
+            note(by_all ? "nobody can call it" : "some cannot call it");
+            for (const auto& other : nodes_) {
+                if (by_all || queue_.happens(0.5)) network_.block_calls(other->name(), node.name());
+            }
+            undo_after(us, [this] { network_.heal(); });
+            break;
+        }
         case 14: {
             // Only the auction nodes have data that exists nowhere else: votes and
             // acknowledgements.

@@ -236,6 +236,7 @@ class World {
     std::vector<std::string> gateways_;
     bool has_coordinators_ = false;
     bool loses_participant_ = false;
+    bool blocks_leader_ = false;                   // from the call of block_leader() on
     std::map<std::string, SimDisk::Copy> copies_;  // older copies of disks, by machine
     Machine operator_machine_{queue_, "operator"};
     SimHost operator_host_{queue_, network_, operator_machine_};
