@@ -126,6 +126,12 @@ TEST_CASE("an account reads, adds and revokes its own credentials, and no others
     CHECK(s.send("DELETE", "/credentials/" + id, "", bob)->status() == 403);
     CHECK(s.send("DELETE", "/credentials/" + id, "", ann)->status() == 204);
     CHECK(s.send("DELETE", "/credentials/" + id, "", ann)->status() == 404);
+    // After a lost response the call is repeated, also by a token that has revoked itself.
+    for (Headers repeating : {ann, token}) {
+        repeating.set("Gavel-Repeat", "1");
+        CHECK(s.send("DELETE", "/credentials/" + id, "", repeating)->status() == 204);
+    }
+    CHECK(s.send("DELETE", "/credentials/" + id, "", token)->status() == 401);
     CHECK(s.send("DELETE", "/accounts/1/credentials", "", bob)->status() == 403);
     CHECK(s.send("DELETE", "/accounts/1/credentials", "", ann)->status() == 204);
     CHECK(s.send("GET", "/caller", "", ann)->status() == 401);

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "services/gateway/health/bid_failures.h"
+#include "services/gateway/backend/bid_failures.h"
 #include "services/gateway/health/health_events.h"
 #include "services/gateway/health/limits.h"
 

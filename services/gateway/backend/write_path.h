@@ -15,7 +15,7 @@
 #include "common/runtime/task.h"
 #include "services/contract/input.h"
 #include "services/gateway/backend/auctions_view.h"
-#include "services/gateway/health/bid_failures.h"
+#include "services/gateway/backend/bid_failures.h"
 
 namespace gavel::gateway {
 

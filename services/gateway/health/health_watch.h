@@ -11,7 +11,7 @@
 #include "common/http/client/service_client.h"
 #include "common/metrics/metrics_page.h"
 #include "common/runtime/task.h"
-#include "services/gateway/health/bid_failures.h"
+#include "services/gateway/backend/bid_failures.h"
 #include "services/gateway/health/health_events.h"
 #include "services/gateway/health/status.h"
 #include "services/gateway/health/verdict.h"

@@ -6,12 +6,6 @@
 namespace gavel::limits {
 
 inline constexpr std::int64_t health_watch_ms = 5'000;  // between two verdicts that nobody asks for
-// The verdict is `down` when failed bids have outnumbered decided ones for longer than the probes
-// need to find an outage. That ends after a few decided bids, or a time without failures.
-inline constexpr std::int64_t bid_failures_persist_ms = health_watch_ms + 1'000;
-inline constexpr std::int64_t bid_failures_memory_ms = 15'000;
-inline constexpr int min_excess_bid_failures = 3;
-inline constexpr int max_excess_bid_failures = 6;
 inline constexpr std::size_t max_health_events = 50;    // older ones are forgotten
 inline constexpr std::size_t max_setup_problems = 100;  // further ones are left out
 // Credentials of the staff that can read the state of the servers while no node answers. Above this

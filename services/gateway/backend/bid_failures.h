@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "services/gateway/health/limits.h"
-
 namespace gavel::gateway {
 
 // Notices that most bids of this gateway's clients fail with a server error. The probes of the
@@ -16,7 +14,7 @@ class BidFailures {
             excess_ = 0;
             first_us_ = now_us;
         }
-        excess_ = std::min(excess_ + 1, limits::max_excess_bid_failures);
+        excess_ = std::min(excess_ + 1, max_excess);
         last_us_ = now_us;
     }
     // The bid was decided: accepted or refused.
@@ -25,14 +23,17 @@ class BidFailures {
     void forget() { excess_ = 0; }
 
     bool persist(std::int64_t now_us) const {
-        return excess_ >= limits::min_excess_bid_failures && !is_quiet(now_us) &&
-               last_us_ - first_us_ >= limits::bid_failures_persist_ms * 1000;
+        return excess_ >= min_excess && !is_quiet(now_us) && last_us_ - first_us_ >= persist_us;
     }
 
   private:
-    bool is_quiet(std::int64_t now_us) const {
-        return now_us - last_us_ > limits::bid_failures_memory_ms * 1000;
-    }
+    // Longer than the probes need to find an outage, so that a short one leaves no trace here.
+    static constexpr std::int64_t persist_us = 6'000'000;
+    static constexpr std::int64_t memory_us = 15'000'000;  // from the last failure
+    static constexpr int min_excess = 3;
+    static constexpr int max_excess = 6;  // so that a few decided bids end the problem
+
+    bool is_quiet(std::int64_t now_us) const { return now_us - last_us_ > memory_us; }
 
     int excess_ = 0;  // of failures over decisions
     std::int64_t first_us_ = 0;
