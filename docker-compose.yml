@@ -10,7 +10,11 @@
 # `docker compose exec accounts_service gavel link --setup` prints a link that signs an operator in.
 #
 # Bids continue while any two of the nodes are down. Auctions are created and closed by two-phase
-# commit. Its records are in the nodes' log, so either coordinator is enough.
+# commit. Its records are in the nodes' log, so either coordinator is enough. With an example of an
+# added participant (docs/api/participants.md), which votes against lots of ivory:
+#
+#   export ADDED_PARTICIPANTS=fraud_check=http://fraud_check:9200
+#   docker compose --profile fraud-check up --build -d
 #
 # The data and its scheduled backups are kept in volumes, and `down --volumes` deletes both. All volumes,
 # including those of the five nodes, share one disk. So set BACKUP_VOLUME to a folder on another drive,
@@ -98,7 +102,8 @@ x-raft-node: &raft_node
 
 x-participants: &participants
   <<: *common
-  PARTICIPANTS: auction_service=${AUCTION_SERVICE_URL:-http://raft_node_1:9001|http://raft_node_2:9001|http://raft_node_3:9001|http://raft_node_4:9001|http://raft_node_5:9001},bidding_service=http://bidding_service:8002,history_service=http://history_service:8003,notifier_service=http://notifier_service:8004
+  PARTICIPANTS: auction_service=${AUCTION_SERVICE_URL:-http://raft_node_1:9001|http://raft_node_2:9001|http://raft_node_3:9001|http://raft_node_4:9001|http://raft_node_5:9001},bidding_service=http://bidding_service:8002,history_service=http://history_service:8003,notifier_service=http://notifier_service:8004,${ADDED_PARTICIPANTS:-}
+  PARTICIPANT_TOKENS: ${PARTICIPANT_TOKENS:-}
 
 x-coordinator: &coordinator
   <<: *stateless
@@ -119,6 +124,13 @@ services:
     healthcheck:
       <<: *health
       test: [CMD, gavel, probe, "http://127.0.0.1:8080/readyz"]
+
+  fraud_check:
+    <<: *service
+    profiles: [fraud-check]
+    build: services/runner/deploy/fraud_check
+    init: true  # passes SIGTERM on
+    volumes: []  # it does not get the services' secret
 
   caddy:
     <<: *service

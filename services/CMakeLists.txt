@@ -36,7 +36,7 @@ gavel_library(gavel_auction_cards LIGHT FOLDER auction/cards auction/cards/resto
   LINKS gavel_auction_attachments gavel_web)
 gavel_library(gavel_auction MIXED FOLDER auction/api auction/api/invoices auction/api/resources
   auction/api/mails
-  auction/api/guests auction/api/seats
+  auction/api/guests auction/api/seats auction/api/transactions
   auction/api/cards auction/api/codes LINKS gavel_auction_cards gavel_zones)
 
 gavel_library(gavel_accounts LIGHT FOLDER accounts accounts/alarms accounts/sign_in accounts/delivery accounts/mails
@@ -81,3 +81,7 @@ target_compile_definitions(gavel_runner PUBLIC GAVEL_VERSION="${PROJECT_VERSION}
 gavel_program(gavel LIGHT SOURCES runner/main.cpp LINKS gavel_runner CLI11::CLI11 ${GAVEL_MALLOC})
 set_target_properties(gavel PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 install(TARGETS gavel)
+
+# The example of an added participant, built by name or for the tests. It uses nothing of Gavel.
+gavel_program(fraud_check NONE SOURCES runner/deploy/fraud_check/fraud_check.cpp
+  LINKS PkgConfig::cpp_httplib nlohmann_json::nlohmann_json spdlog::spdlog)

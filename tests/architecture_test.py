@@ -73,14 +73,17 @@ IMPORTER_USERS = ("services/runner/process", "services/backup/stored_log.cpp")
 GATEWAY_LAYERS = ("backend/", "requests/", "stream/", "routes/", "health/", "accounts/", "house/",
                   "lots/", "route_table.", "gateway_service.")
 
+EXAMPLE_PARTICIPANT = "services/runner/deploy/fraud_check/"  # a program of its own
+
 # A library's headers, and the only folders that may include them.
 LIBRARY_HOMES = (
     (re.compile(r"archive(_entry)?\.h"), ("services/backup/backup_archive.cpp",)),
     (re.compile(r"CLI/.*"), ("services/runner/main.cpp",)),  # 9,000 lines of templates
     (re.compile(r"cctz/.*"), ("common/zones/",)),
     (re.compile(r"curl/.*"), ("common/mail/", "common/web/")),
-    (re.compile(r"httplib\.h"), ("common/web/", "tests/http/", "evaluation/bare_http_server.cpp")),
-    (re.compile(r"spdlog/.*"), ("common/logging/",)),
+    (re.compile(r"httplib\.h"), ("common/web/", "tests/http/", "evaluation/bare_http_server.cpp",
+                                 EXAMPLE_PARTICIPANT)),
+    (re.compile(r"spdlog/.*"), ("common/logging/", EXAMPLE_PARTICIPANT)),
     (re.compile(r"libical/.*|png\.h|qrencode\.h"), ("common/formats/",)),
     (re.compile(r"libpq-fe\.h"), ("common/postgres/",)),
     (re.compile(r"openssl/.*"), ("common/base/crypto.cpp", "common/base/seal.cpp", "common/web/",

@@ -22,12 +22,20 @@ void Coordinator::begin(const Transaction& transaction, std::int64_t now_us) {
     Open open;
     open.transaction = transaction;
     open.deadline_us = now_us + config_.vote_time_us;
+    ask_for_votes(open, false);
+    open_.emplace(transaction.id, std::move(open));
+}
+
+void Coordinator::ask_for_votes(const Open& open, bool of_added) {
+    const Transaction& transaction = open.transaction;
     for (const auto& participant : transaction.participants) {
+        const bool is_added =
+            transaction.added.contains(participant) && !mutated("added_is_asked_first");
+        if (is_added != of_added) continue;
         Message request = message(MessageType::vote_request, open, participant);
         request.names.insert(transaction.participants.begin(), transaction.participants.end());
         out_.messages.push_back(std::move(request));
     }
-    open_.emplace(transaction.id, std::move(open));
 }
 
 bool Coordinator::Open::is_unanimous() const {
@@ -45,7 +53,11 @@ void Coordinator::step(const Message& answer) {
     switch (answer.type) {
         case MessageType::vote_commit:
             if (open.phase != Phase::voting) return;
-            open.agreed.insert(answer.from);
+            if (open.agreed.insert(answer.from).second && is_record_owner &&
+                !open.transaction.added.empty()) {
+                open.deadline_us = now_us_ + config_.vote_time_us;
+                ask_for_votes(open, true);
+            }
             if (mutated("vote_counted_by_message")) ++open.votes;
             if (open.is_unanimous()) commit(open);
             break;
@@ -59,7 +71,7 @@ void Coordinator::step(const Message& answer) {
                 out_.results.push_back({answer.id, Result::Kind::committed, {}});
                 complete(open);
             }
-            if (open.phase != Phase::completing) return;
+            if (!open.is_decided()) return;
             open.acknowledged.insert(answer.from);
             finish_if_acknowledged(found);
             break;
@@ -78,10 +90,11 @@ void Coordinator::unanswered(const Message& sent) {
     if (sent.type == MessageType::vote_request && open.phase == Phase::voting) {
         if (open.agreed.count(sent.to) > 0) return;
         abort(found, Result::Kind::missing, {sent.to}, sent.to + " did not vote");
-    } else if (sent.type == MessageType::global_commit) {
-        if (open.phase == Phase::committing) open.sends_again = true;
-        // A coordinator that takes it over sends the commits again.
-        if (open.phase == Phase::completing) open_.erase(found);
+    } else if (sent.type == MessageType::global_commit && open.phase == Phase::committing) {
+        open.sends_again = true;
+    } else if (sent.type != MessageType::vote_request && open.is_decided()) {
+        // A coordinator that takes it over sends the decision again.
+        if (open.must_acknowledge(sent.to)) open_.erase(found);
     }
 }
 
@@ -90,7 +103,7 @@ void Coordinator::tick(std::int64_t now_us) {
     for (auto next = open_.begin(); next != open_.end();) {
         const auto current = next++;
         Open& open = current->second;
-        if (open.phase == Phase::completing) continue;
+        if (open.is_decided()) continue;
         const bool is_over = now_us >= open.deadline_us;
         if (open.phase == Phase::committing) {
             if (is_over) {
@@ -112,7 +125,7 @@ void Coordinator::tick(std::int64_t now_us) {
         std::set<std::string> missing;
         std::string names;
         for (const auto& participant : open.transaction.participants) {
-            if (open.agreed.count(participant) > 0) continue;
+            if (open.agreed.count(participant) > 0 || !open.was_asked(participant)) continue;
             missing.insert(participant);
             names += (names.empty() ? "" : ", ") + participant;
         }
@@ -138,16 +151,18 @@ void Coordinator::plant_commit_before_durable(const Open& open) {
 }
 
 // Only this coordinator could commit the transaction, so the client gets the result at once. A lost
-// abort is not repeated: the record has a deadline.
+// abort is repeated only for added participants: the record has a deadline.
 void Coordinator::abort(Opens::iterator found, Result::Kind kind, std::set<std::string> names,
                         const std::string& reason) {
-    const Open& open = found->second;
+    Open& open = found->second;
     out_.handovers.push_back(message(MessageType::global_abort, open, config_.name));
     for (const auto& participant : open.transaction.participants) {
         const bool has_aborted =
             (kind == Result::Kind::refused && names.count(participant) > 0) ||
             (kind == Result::Kind::too_late && participant == open.record_owner());
-        if (has_aborted) continue;
+        if (open.transaction.added.contains(participant) ? !open.was_asked(participant)
+                                                         : has_aborted)
+            continue;
         Message abort = message(MessageType::global_abort, open, participant);
         abort.reason = reason;
         if (kind == Result::Kind::refused) abort.refused_by = *names.begin();
@@ -155,17 +170,29 @@ void Coordinator::abort(Opens::iterator found, Result::Kind kind, std::set<std::
         out_.messages.push_back(std::move(abort));
     }
     out_.results.push_back({found->first, kind, std::move(names)});
-    open_.erase(found);
+    if (open.transaction.added.empty() || !open.agreed.contains(open.record_owner())) {
+        open_.erase(found);
+        return;
+    }
+    open.phase = Phase::aborting;
+    if (kind == Result::Kind::too_late) open.acknowledged.insert(open.record_owner());
 }
 
 // ---- completing --------------------------------------------------------------------------------
 
-void Coordinator::take_over(const Transaction& transaction) {
+void Coordinator::take_over(const Transaction& transaction, MessageType decision) {
     const auto [open, is_new] = open_.try_emplace(transaction.id);
     if (!is_new) return;
     open->second.transaction = transaction;
     open->second.acknowledged.insert(open->second.record_owner());
-    complete(open->second);
+    if (decision == MessageType::global_commit) {
+        complete(open->second);
+    } else {
+        open->second.phase = Phase::aborting;
+        for (const auto& participant : transaction.added) {
+            out_.messages.push_back(message(decision, open->second, participant));
+        }
+    }
     finish_if_acknowledged(open);
 }
 
@@ -180,7 +207,9 @@ void Coordinator::complete(Open& open) {
 void Coordinator::finish_if_acknowledged(Opens::iterator found) {
     Open& open = found->second;
     plant_finished_too_early(open);
-    if (open.acknowledged.size() < open.transaction.participants.size()) return;
+    for (const auto& participant : open.transaction.participants) {
+        if (open.must_acknowledge(participant) && !open.acknowledged.contains(participant)) return;
+    }
     Message finished = message(MessageType::finished, open, open.record_owner());
     finished.names = open.acknowledged;
     out_.messages.push_back(std::move(finished));

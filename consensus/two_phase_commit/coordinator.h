@@ -15,6 +15,9 @@ struct Transaction {
     std::string id;  // unique among all coordinators
     // The first one owns the record of the transaction: PENDING, then COMMIT or ABORT.
     std::vector<std::string> participants;
+    // Those of them that keep state of their own. They are asked after the record owner has voted
+    // to commit, and must acknowledge an abort too.
+    std::set<std::string> added = {};
 
     auto operator<=>(const Transaction&) const = default;
 };
@@ -29,7 +32,7 @@ enum class MessageType : std::uint8_t {
     // global_commit with global_abort when the record has ABORT already.
     global_commit,
     global_abort,
-    acknowledgement,  // from a participant, the answer to a global_commit
+    acknowledgement,  // from a participant, the answer to a decision
     finished,         // from the coordinator to the record owner: all have acknowledged
     count_,
 };
@@ -107,8 +110,10 @@ class Coordinator {
     // This message, or its answer, was lost.
     void unanswered(const Message& message);
     void tick(std::int64_t now_us);
-    // Completes a committed transaction of another coordinator, which may have failed.
-    void take_over(const Transaction& transaction);
+    // Completes a decided transaction of another coordinator, which may have failed. `decision` is
+    // global_commit or global_abort.
+    void take_over(const Transaction& transaction,
+                   MessageType decision = MessageType::global_commit);
 
     Output take_output();
 
@@ -123,11 +128,12 @@ class Coordinator {
         voting,
         committing,  // the record owner has not answered the commit yet
         completing,  // committed; the other participants have not all acknowledged yet
+        aborting,    // the record owner and the added participants have not all acknowledged yet
     };
     struct Open {
         Transaction transaction;
         Phase phase = Phase::voting;
-        std::int64_t deadline_us = 0;  // of the phase; `completing` has none
+        std::int64_t deadline_us = 0;  // of the phase; the last two have none
         std::set<std::string> agreed;  // the participants that voted to commit
         std::uint32_t votes = 0;       // for the mutant vote_counted_by_message
         bool sends_again = false;      // the next tick sends the commit again
@@ -135,11 +141,20 @@ class Coordinator {
 
         const std::string& record_owner() const { return transaction.participants.front(); }
         bool is_unanimous() const;
+        bool is_decided() const { return phase == Phase::completing || phase == Phase::aborting; }
+        bool must_acknowledge(const std::string& name) const {
+            return phase == Phase::completing || name == record_owner() ||
+                   transaction.added.contains(name);
+        }
+        bool was_asked(const std::string& name) const {
+            return !transaction.added.contains(name) || agreed.contains(record_owner());
+        }
         auto operator<=>(const Open&) const = default;
     };
     using Opens = std::map<std::string, Open>;
 
     Message message(MessageType type, const Open& open, const std::string& to) const;
+    void ask_for_votes(const Open& open, bool of_added);
     void commit(Open& open);
     void abort(Opens::iterator open, Result::Kind kind, std::set<std::string> names,
                const std::string& reason);

@@ -13,6 +13,7 @@
 #include "services/importers/release_0_7/alive_mark.h"
 #include "services/notifier/notifier_service.h"
 #include "services/runner/machine.h"
+#include "services/runner/participant_client.h"
 #include "services/runner/process.h"
 #include "services/settings/house/house_settings.h"
 
@@ -249,6 +250,12 @@ void Process::make_coordinator() {
     for (const auto& [name, urls] : settings.participants) {
         participants.push_back({name, urls.size() == 1 ? batching_client_for(nullptr, urls.front())
                                                        : cluster_client(name, urls)});
+    }
+    for (const auto& [name, url, token] : settings.added) {
+        clients_.push_back(settings.connect_added
+                               ? settings.connect_added(name)
+                               : std::make_unique<ParticipantClient>(host_, url, token));
+        participants.push_back({name, *clients_.back(), true});
     }
     coordinator_ = std::make_unique<two_phase::CoordinatorService>(
         loop_, two_phase::CoordinatorService::Options{settings.name, settings.vote_time_ms},

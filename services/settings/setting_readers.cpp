@@ -28,14 +28,23 @@ std::pair<std::string, std::string> parse_pair(const std::string& text) {
     return {text.substr(0, equals), text.substr(equals + 1)};
 }
 
-CoordinatorSettings::Participant parse_participant(const std::string& text) {
+void add_participant(const std::string& text, CoordinatorSettings& to) {
     const auto [name, urls] = parse_pair(text);
     if (name.empty() || name.size() > max_name_bytes) {
         throw std::invalid_argument("the length of a name must be 1 to " +
                                     std::to_string(max_name_bytes) + " bytes");
     }
     if (urls.empty()) throw std::invalid_argument(name + " has no URL");
-    return {name, parse_urls(urls, '|')};
+    const bool is_service = std::ranges::any_of(
+        service_table, [&wanted = name](const ServiceRow& row) { return wanted == row.name; });
+    if (is_service) {
+        to.participants.push_back({name, parse_urls(urls, '|')});
+    } else if (urls.find_first_of("|?") != std::string::npos) {
+        throw std::invalid_argument(name +
+                                    " is an added participant, and needs one URL without a query");
+    } else {
+        to.added.push_back({name, WebURL::parse(urls)});
+    }
 }
 
 bool is_auction_service(const CoordinatorSettings::Participant& participant) {
@@ -44,7 +53,7 @@ bool is_auction_service(const CoordinatorSettings::Participant& participant) {
 
 void check_participants(const CoordinatorSettings& settings) {
     const auto& participants = settings.participants;
-    if (participants.size() > limits::max_participants) {
+    if (participants.size() + settings.added.size() > limits::max_participants) {
         throw std::invalid_argument("there are more than " +
                                     std::to_string(limits::max_participants));
     }
@@ -52,21 +61,29 @@ void check_participants(const CoordinatorSettings& settings) {
     const auto expect_new = [&known](const std::string& text) {
         if (!known.insert(text).second) throw std::invalid_argument(text + " is listed twice");
     };
-    for (const auto& [name, urls] : participants) {
+    const auto check_name = [&](const std::string& name) {
         expect_new(name);
         if (name == settings.name || name == row_of(Service::two_phase_coordinator).name) {
             throw std::invalid_argument("the coordinator itself is not a participant");
         }
-        for (const auto& url : urls) {
-            expect_new(url.authority());
-            const bool is_here = url.host == "localhost" || url.host == "127.0.0.1" ||
-                                 url.host == "::1" || url.host == "0.0.0.0";
-            if (is_here && url.port == settings.port) {
-                throw std::invalid_argument(url.authority() + " is the coordinator itself");
-            }
+    };
+    const auto check_address = [&](const auto& url, const std::string& path) {
+        expect_new(url.authority() + path);
+        const bool is_here = url.host == "localhost" || url.host == "127.0.0.1" ||
+                             url.host == "::1" || url.host == "0.0.0.0";
+        if (is_here && url.port == settings.port) {
+            throw std::invalid_argument(url.authority() + " is the coordinator itself");
         }
+    };
+    for (const auto& [name, urls] : participants) {
+        check_name(name);
+        for (const auto& url : urls) check_address(url, "");
     }
-    if (!is_auction_service(participants.front())) {
+    for (const auto& added : settings.added) {
+        check_name(added.name);
+        check_address(added.url, added.url.target == "/" ? "" : added.url.target);
+    }
+    if (participants.empty() || !is_auction_service(participants.front())) {
         throw std::invalid_argument("auction_service is missing; it stores the decisions");
     }
 }
@@ -394,11 +411,34 @@ void participants(const SettingValue& in, Settings& to) {
         "auction_service=http://a:8001|http://b:8001,history_service=http://c:8003, not \"" +
         in.text + "\"";
     with_label(label, [&] {
-        for (const auto& part : split_setting(in.text, ',')) all.push_back(parse_participant(part));
+        // The compose file appends a variable, which is usually empty, after a comma.
+        const std::string list = in.text.substr(
+            0, in.text.size() - (in.text.size() > 1 && in.text.ends_with(',') ? 1 : 0));
+        for (const auto& part : split_setting(list, ',')) add_participant(part, to.coordinator);
         std::stable_partition(all.begin(), all.end(), is_auction_service);
         check_participants(to.coordinator);
     });
     to.auction_urls = all.front().urls;
+}
+
+// The errors do not repeat the text, which has secrets.
+void participant_tokens(const SettingValue& in, Settings& to) {
+    if (in.text.empty()) return;
+    for (const auto& part : split_setting(in.text, ',')) {
+        const std::size_t equals = part.find('=');
+        auto& added = to.coordinator.added;
+        const auto named =
+            std::ranges::find(added, part.substr(0, equals), &CoordinatorSettings::Added::name);
+        const std::string token = equals == std::string::npos ? "" : part.substr(equals + 1);
+        const bool is_printable =
+            std::ranges::all_of(token, [](char c) { return c > ' ' && c < 127; });
+        if (named == added.end() || token.empty() || !is_printable) {
+            throw ConfigError(
+                "PARTICIPANT_TOKENS must have the form name=token,name=token, with the names of "
+                "added participants in PARTICIPANTS, and tokens in ASCII without blanks");
+        }
+        named->token = token;
+    }
 }
 
 }  // namespace gavel::setting_readers

@@ -38,5 +38,6 @@ void peers(const SettingValue& in, Settings& to);
 void settle_node(const Environment& environment, Settings& to);
 void coordinator_name(const SettingValue& in, Settings& to);
 void participants(const SettingValue& in, Settings& to);
+void participant_tokens(const SettingValue& in, Settings& to);
 
 }  // namespace gavel::setting_readers

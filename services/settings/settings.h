@@ -15,6 +15,7 @@
 #include "common/http/url.h"
 #include "common/logging/logging.h"
 #include "common/mail/mailer.h"
+#include "common/web/web_client.h"
 #include "consensus/raft/driver/raft_node.h"
 #include "consensus/table_log/driver/log_database.h"
 #include "services/accounts/sign_in/provider.h"
@@ -37,11 +38,20 @@ struct CoordinatorSettings {
         std::string name;
         std::vector<ServiceURL> urls;  // one, or the nodes of a cluster
     };
+    // A participant that is not one of Gavel's services.
+    struct Added {
+        std::string name;
+        WebURL url;
+        std::string token = {};  // "": none
+    };
 
     std::string name;
     std::uint16_t port = 0;
     std::vector<Participant> participants;  // first the auction service, which has the decisions
+    std::vector<Added> added;
     std::int64_t vote_time_ms = 0;
+    // Only the simulator sets it: makes the client of the added participant with this name.
+    std::function<std::unique_ptr<ServiceClient>(const std::string& name)> connect_added;
 };
 
 // LOG_LEVEL and LOG_FORMAT. They are read before the other settings, whose errors are logged.

@@ -375,7 +375,8 @@ void BatchingServiceClient::send(ServiceRequest request, Callback callback) {
 
 // Sends the waiting requests at the end of this turn of the loop.
 void BatchingServiceClient::schedule() {
-    if (scheduled_ || under_way_ >= limits::max_batches_under_way) return;
+    if (scheduled_) return;
+    if (is_full()) return limit_single_requests();
     scheduled_ = true;
     scheduler_.post(lifetime_.guard([this] {
         scheduled_ = false;
@@ -383,8 +384,20 @@ void BatchingServiceClient::schedule() {
     }));
 }
 
+// The service cannot begin the response to a single request early, as it does for a batch. The
+// timer is set only while requests wait, so that a usual bid needs none.
+void BatchingServiceClient::limit_single_requests() {
+    if (waiting_.empty() || singles_.empty() || std::exchange(limits_singles_, true)) return;
+    scheduler_.call_after_ms(
+        limits::batch_patience_ms, lifetime_.guard([this, last = last_single_] {
+            limits_singles_ = false;
+            std::erase_if(singles_, [last](std::uint64_t number) { return number <= last; });
+            schedule();
+        }));
+}
+
 void BatchingServiceClient::send_waiting() {
-    while (!waiting_.empty() && under_way_ < limits::max_batches_under_way) {
+    while (!waiting_.empty() && !is_full()) {
         Batch batch = take_batch();
         if (batch.size() == 1) {
             send_alone(batch.front());
@@ -392,6 +405,7 @@ void BatchingServiceClient::send_waiting() {
             send_batch(std::move(batch));
         }
     }
+    limit_single_requests();
 }
 
 BatchingServiceClient::Batch BatchingServiceClient::take_batch() {
@@ -411,21 +425,14 @@ BatchingServiceClient::Batch BatchingServiceClient::take_batch() {
     return batch;
 }
 
-template <class Answered>
-void BatchingServiceClient::transmit(ServiceRequest request, Answered answered) {
-    ++under_way_;
-    client_->send(
-        std::move(request),
-        lifetime_.guard([this, answered = std::move(answered)](ServiceResult result) mutable {
-            --under_way_;
-            schedule();
-            answered(std::move(result));
-        }));
-}
-
 void BatchingServiceClient::send_alone(const std::shared_ptr<Call>& call) {
-    transmit(std::move(call->request),
-             [call](ServiceResult result) { call->finish(std::move(result)); });
+    singles_.push_back(++last_single_);
+    client_->send(std::move(call->request),
+                  lifetime_.guard([this, call, number = last_single_](ServiceResult result) {
+                      std::erase(singles_, number);
+                      schedule();
+                      call->finish(std::move(result));
+                  }));
 }
 
 void BatchingServiceClient::send_batch(Batch batch) {
@@ -444,9 +451,13 @@ void BatchingServiceClient::send_batch(Batch batch) {
         whole.timeout_ms = std::max(whole.timeout_ms, call->request.timeout_ms);
     }
     whole.body = requests.take();
-    transmit(std::move(whole), [this, batch = std::move(batch)](ServiceResult result) mutable {
-        receive(std::move(batch), std::move(result));
-    });
+    ++batches_;
+    client_->send(std::move(whole),
+                  lifetime_.guard([this, batch = std::move(batch)](ServiceResult result) mutable {
+                      --batches_;
+                      schedule();
+                      receive(std::move(batch), std::move(result));
+                  }));
 }
 
 void BatchingServiceClient::receive(Batch batch, ServiceResult result) {

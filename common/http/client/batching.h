@@ -70,7 +70,8 @@ class BatchHandler : public JSONRequestHandler {
 
 // The caller's side: sends the POST requests of one event-loop turn as one batch, and further ones
 // when fewer than limits::max_batches_under_way are unanswered. A single request is sent as it is,
-// without delay. GET requests, which may wait at the service, and large requests are never batched.
+// without delay. It holds its place no longer than a batch does, so slow requests do not delay the
+// others. GET requests, which may wait at the service, and large requests are never batched.
 //
 // A failure of the batch is the failure of each of its requests. Each request keeps its own time
 // limit, and idempotent requests never share a batch with others. Requests of a batch that the
@@ -90,12 +91,12 @@ class BatchingServiceClient : public ServiceClient {
     using Batch = std::vector<std::shared_ptr<Call>>;
 
     void schedule();
+    void limit_single_requests();
+    bool is_full() const { return batches_ + singles_.size() >= limits::max_batches_under_way; }
     void send_waiting();
     Batch take_batch();
     void send_batch(Batch batch);
     void send_alone(const std::shared_ptr<Call>& call);
-    template <class Answered>
-    void transmit(ServiceRequest request, Answered answered);
     void receive(Batch batch, ServiceResult result);
     void finish(const std::shared_ptr<Call>& call, ServiceResult result);
 
@@ -103,7 +104,10 @@ class BatchingServiceClient : public ServiceClient {
     std::shared_ptr<Deadlines> deadlines_;
     std::unique_ptr<ServiceClient> client_;
     std::deque<std::shared_ptr<Call>> waiting_;
-    std::size_t under_way_ = 0;  // batches and single requests without a response
+    std::size_t batches_ = 0;             // without a response
+    std::vector<std::uint64_t> singles_;  // the numbers of the single requests that hold a place
+    std::uint64_t last_single_ = 0;
+    bool limits_singles_ = false;  // its timer is set
     bool scheduled_ = false;
     Lifetime lifetime_;
 };

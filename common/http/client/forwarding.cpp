@@ -11,10 +11,10 @@ namespace gavel {
 namespace {
 
 constexpr std::string_view passed_back_headers[] = {
-    "Gavel-Index",   "Gavel-Receipt",  account_header,    "Content-Type",
-    error_header,    unlimited_header, next_header,       "Location",
-    replayed_header, "Retry-After",    "Gavel-Truncated", changed_header,
-    "Gavel-Lost",    warning_header,   "Gavel-Salt",      param_header,
+    "Gavel-Index",     "Gavel-Receipt", account_header, "Content-Type",  error_header,
+    unlimited_header,  next_header,     "Location",     replayed_header, "Retry-After",
+    "Gavel-Truncated", changed_header,  "Gavel-Lost",   warning_header,  "Gavel-Salt",
+    param_header,      refusal_header,
 };
 
 constexpr std::size_t max_token_bytes = 1'000;  // a valid one is shorter

@@ -36,6 +36,10 @@ inline constexpr const char* warning_header = "Gavel-Warning";
 // In the first answer again, which a repeated request with the same Idempotency-Key gets.
 inline constexpr const char* replayed_header = "Idempotent-Replayed";
 
+// In the 409 with which the auction service tells a coordinator that a commit was refused: the
+// status with which the client gets that response. Without it, the client should try again.
+inline constexpr const char* refusal_header = "Gavel-Refusal";
+
 // 24 bits of a hash of the client's address, as a decimal number. This distinguishes clients, but
 // does not reveal an address in the log, since hundreds of IPv4 addresses have the same hash.
 std::string client_digest(const JSONRequest& request);

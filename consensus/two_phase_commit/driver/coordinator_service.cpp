@@ -1,9 +1,12 @@
 #include "consensus/two_phase_commit/driver/coordinator_service.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "common/base/json.h"
 #include "common/base/mutant.h"
+#include "common/base/text.h"
+#include "common/http/client/cluster_service_client.h"
 #include "common/http/client/forwarding.h"
 #include "common/http/headers.h"
 #include "common/http/json_request.h"
@@ -26,6 +29,7 @@ constexpr double take_over_after_s = 2;
 // delays together must be shorter than take_over_after_s.
 constexpr std::int64_t delay_ms = 500;
 constexpr std::size_t max_small_answer_bytes = 4'096;
+constexpr std::size_t max_reason_bytes = 1'000;  // the rest of a veto's reason is dropped
 
 std::string target_of(MessageType type) {
     return std::string("/two_phase/") + name_of(type);
@@ -39,14 +43,36 @@ json small_object(const Response& response) {
 }
 
 const char* decision_of(const Response& record) {
-    // The auction service forgets decisions after a day, so participants have to ask before that.
-    if (record.status == 404) return "abort";
+    // The log lacks a transaction before its commit, and again when the decision is forgotten.
+    if (record.status == 404) return "unknown";
     const auto state = try_parse_json(record.body).value("state", "");
     return state == "COMMIT" ? "commit" : state == "ABORT" ? "abort" : "pending";
 }
 
 bool is_success(int status) {
     return status >= 200 && status < 300;
+}
+
+std::string text_in(const json& object, const char* name) {
+    const auto found = object.find(name);
+    return found != object.end() && found->is_string() ? found->get<std::string>() : "";
+}
+
+Message answer_to(const Message& sent, MessageType type) {
+    Message answer;
+    answer.type = type;
+    answer.from = sent.to;
+    answer.to = sent.from;
+    answer.id = sent.id;
+    return answer;
+}
+
+// Another coordinator would wait for the same participant, so the gateway does not try one.
+Response finally_unavailable(const std::string& message) {
+    Response response = JSONResponse::error({503, "participant_silent"}, message);
+    response.headers.set("Retry-After", "1");
+    response.headers.set(final_header, "1");
+    return response;
 }
 
 const char* phase_of(MessageType type) {
@@ -81,7 +107,8 @@ std::string outcome_text(const Result& result) {
         case Result::Kind::committed: return "is committed";
         case Result::Kind::refused: return "is aborted: " + names_in(result) + " voted to abort";
         case Result::Kind::missing: return "is aborted: " + names_in(result) + " did not vote";
-        case Result::Kind::too_late: return "is aborted: the decision came too late";
+        case Result::Kind::too_late:
+            return "is aborted: the auction service has refused the commit";
         case Result::Kind::unknown: break;
     }
     return "has an unknown outcome: the commit was not acknowledged in time";
@@ -97,6 +124,10 @@ void log_received(const Message& message) {
     log_received(message, phase_of(message.type), phase_of(message.type));
 }
 
+bool is_vote_to_commit(const Response& response) {
+    return response.status == 200 && response.body.starts_with(R"({"vote":"commit")");
+}
+
 CoordinatorService::CoordinatorService(Scheduler& scheduler, const Options& options,
                                        const std::vector<Participant>& participants)
     : JSONRequestHandler("two_phase_coordinator"),
@@ -107,14 +138,22 @@ CoordinatorService::CoordinatorService(Scheduler& scheduler, const Options& opti
     for (const auto& participant : participants) {
         names_.push_back(participant.name);
         participants_.emplace(participant.name, participant.client);
+        if (participant.is_added) added_.insert(participant.name);
     }
     route("POST", "/transactions", internal(AnsweredBy::receiver), &CoordinatorService::begin);
     route("GET", "/transactions", internal(AnsweredBy::receiver), &CoordinatorService::read);
     route("GET", "/transactions/<id>", internal(AnsweredBy::receiver), &CoordinatorService::read);
     route("POST", "/transactions/<id>/inquiry", internal(AnsweredBy::receiver),
           &CoordinatorService::inquire);
-    add_health_routes(
-        [this] { return ready_unless(is_ready_ ? "" : "the records cannot be read yet"); });
+    add_health_routes([this] { return readiness(); });
+}
+
+Response CoordinatorService::readiness() const {
+    if (!is_ready_) return ready_unless("the records cannot be read yet");
+    if (added_.empty()) return ready_unless("");
+    if (!is_registered_) return ready_unless("the added participants are not in the log yet");
+    return JSONResponse(200,
+                        {{"status", "ready"}, {"silent", silence_.silent(scheduler_.now_us())}});
 }
 
 void CoordinatorService::start() {
@@ -134,8 +173,12 @@ void CoordinatorService::begin(const JSONRequest& request, const Responder& resp
     require_from_service(request);
     const json& action = request.object();
     const auto kind = action.find("kind");
-    if (kind == action.end() || (*kind != "create" && *kind != "close")) {
-        throw bad_request("kind must be \"create\" or \"close\"");
+    if (kind == action.end() || (*kind != "create" && *kind != "close" && *kind != "write")) {
+        throw bad_request(R"(kind must be "create", "close" or "write")");
+    }
+    if (!added_.empty() && !is_registered_) {
+        return respond(JSONResponse::unavailable(
+            "added participants can vote only when all nodes of the cluster are upgraded"));
     }
     if (calls_.size() >= limits::max_prepared_transactions) {
         respond(JSONResponse::unavailable("too many transactions are under way, try again"));
@@ -166,9 +209,12 @@ void CoordinatorService::inquire(const JSONRequest& request, const Responder& re
 void CoordinatorService::begin_transaction(const std::shared_ptr<Call>& call) {
     Transaction transaction;
     transaction.id = call->action.at("kind").get<std::string>() + "-" + make_request_id();
+    transaction.added = added_;
+    call->ballot = nullptr;
     for (const auto& name : names_) {
         const bool votes = absent_.count(name) == 0 || mutated("needs_every_participant");
         if (votes) transaction.participants.push_back(name);
+        if (!votes) transaction.added.erase(name);
     }
     calls_.emplace(transaction.id, call);
     message_logger("two_phase")
@@ -202,6 +248,7 @@ void CoordinatorService::finish(const Result& result) {
             [[fallthrough]];
         case Result::Kind::refused: call->respond(std::move(call->answer)); return;
         case Result::Kind::too_late:
+            if (call->is_refused) return call->respond(std::move(call->answer));
             call->respond(JSONResponse::unavailable(
                 "the decision came too late, nothing was changed; try again"));
             return;
@@ -213,8 +260,17 @@ void CoordinatorService::finish(const Result& result) {
         case Result::Kind::missing: break;
     }
     const std::string names = names_in(result);
+    bool lacks_added = false;
     for (const auto& name : result.names) {
-        if (name != record_owner_) absent_.insert(name);
+        if (added_.contains(name) && !mutated("silent_participant_is_left_out")) {
+            lacks_added = true;
+            silence_.note_vote(name, false, scheduler_.now_us());
+        } else if (name != record_owner_) {
+            absent_.insert(name);
+        }
+    }
+    if (lacks_added) {
+        return call->respond(finally_unavailable(names + " did not answer, nothing was changed"));
     }
     const bool lacks_record_owner = result.names.count(record_owner_) > 0;
     if (!lacks_record_owner && scheduler_.now_us() < call->last_try_us) {
@@ -254,20 +310,33 @@ void CoordinatorService::check_services() {
                                             absent_.erase(name);
                                     }));
     }
+    // A participant needs no route for this probe, so only the statuses of proxies count as
+    // silence.
+    for (const auto& name : added_) {
+        const auto note = [this, name](const ServiceResult& result) {
+            const int status = result.response.status;
+            silence_.note_probe(name, result.ok() && (status < 502 || status > 504));
+        };
+        participants_.at(name).send(
+            {.method = "GET", .target = "/readyz", .timeout_ms = options_.vote_time_ms},
+            lifetime_.guard(note));
+    }
     read_unfinished();
 }
 
 void CoordinatorService::read_unfinished() {
     ServiceRequest request;
     request.method = "GET";
-    request.target = "/transactions?unfinished=1&level=none";
+    request.target = "/transactions?unfinished=1&added=1&level=none";
     request.timeout_ms = message_timeout_ms;
     request.idempotent = true;
     record_owner().send(std::move(request), lifetime_.guard([this](const ServiceResult& result) {
         is_ready_ = result.ok() && result.response.status == 200;
         if (!is_ready_) return;
         try {
-            take_over(parse_json(result.response.body));
+            const json page = parse_json(result.response.body);
+            register_added(page);
+            take_over(page);
         } catch (const json::exception& error) {
             message_logger("two_phase")->error("the records cannot be read: {}", error.what());
         }
@@ -275,16 +344,45 @@ void CoordinatorService::read_unfinished() {
     }));
 }
 
+// A coordinator removes participants only at its start. Otherwise two coordinators with one name
+// and different settings would take turns at lifting the protection.
+void CoordinatorService::register_added(const json& page) {
+    const json lists = page.value("added_participants", json::object());
+    const auto known = lists.value(options_.name, std::set<std::string>());
+    if (known == added_) is_registered_ = true;
+    if (is_registered_ && std::ranges::includes(known, added_)) return;
+    if (std::exchange(is_registering_, true)) return;
+    const json body{{"coordinator", options_.name}, {"participants", added_}};
+    ServiceRequest request = by_house("PUT", "/two_phase/added_participants", json_text(body));
+    request.idempotent = true;
+    record_owner().send(std::move(request), lifetime_.guard([this](const ServiceResult& result) {
+        is_registering_ = false;
+        if (result.ok() && result.response.status == 200) is_registered_ = true;
+    }));
+}
+
 void CoordinatorService::take_over(const json& page) {
     const double now_s = page.at("time").get<double>();
+    std::set<std::string> added_elsewhere;
+    for (const auto& list : page.value("added_participants", json::object())) {
+        for (const auto& name : list.get<std::set<std::string>>()) {
+            if (!added_.contains(name)) added_elsewhere.insert(name);
+        }
+    }
     for (const auto& record : page.at("transactions")) {
         if (record.at("decided").get<double>() + take_over_after_s > now_s) continue;
         Transaction transaction{record.at("id").get<std::string>(), {record_owner_}};
+        bool is_for_another = false;
         for (const auto& [name, vote] : record.at("votes").items()) {
             const bool is_known = participants_.count(name) > 0 && name != record_owner_;
             if (is_known) transaction.participants.push_back(name);
+            if (added_.contains(name)) transaction.added.insert(name);
+            is_for_another |= added_elsewhere.contains(name);
         }
-        coordinator_.take_over(transaction);
+        if (is_for_another) continue;
+        const bool is_aborted = record.value("state", "") == "ABORT";
+        coordinator_.take_over(transaction,
+                               is_aborted ? MessageType::global_abort : MessageType::global_commit);
     }
 }
 
@@ -303,7 +401,8 @@ void CoordinatorService::pump() {
         for (const auto& message : output.messages) {
             const bool is_after_decision =
                 message.type == MessageType::finished ||
-                (message.type == MessageType::global_commit && message.to != record_owner_);
+                (message.type == MessageType::global_commit && message.to != record_owner_ &&
+                 !added_.contains(message.to));
             if (is_after_decision) {
                 send_later(message);
             } else {
@@ -316,7 +415,7 @@ void CoordinatorService::pump() {
 }
 
 // No client waits for messages after the decision. Sent together, they cost the record owner fewer
-// fsyncs.
+// fsyncs. An added participant may hold something until the decision, so it gets that at once.
 void CoordinatorService::send_later(const Message& message) {
     delayed_.push_back(message);
     if (delayed_.size() > 1) return;
@@ -325,7 +424,30 @@ void CoordinatorService::send_later(const Message& message) {
     }));
 }
 
+// It has none of the client's headers, and nothing that the record owner has not made public.
+ServiceRequest CoordinatorService::request_for_added(const Message& message) const {
+    json body = {{"coordinator", options_.name}};
+    const auto call = calls_.find(message.id);
+    const bool is_vote = message.type == MessageType::vote_request;
+    if (is_vote) {
+        body["transaction"] = {
+            {"id", message.id},
+            {"vote_time_ms", options_.vote_time_ms},
+            {"participants", message.names},
+            {"action", call != calls_.end() ? call->second->voted_action : json()}};
+    } else {
+        body["transaction_id"] = message.id;
+    }
+    return {
+        .method = "POST",
+        .target = target_of(message.type),
+        .body = json_text(body),
+        .request_id = call != calls_.end() ? call->second->request.request_id : make_request_id(),
+        .timeout_ms = is_vote ? options_.vote_time_ms : message_timeout_ms};
+}
+
 ServiceRequest CoordinatorService::request_for(const Message& message) {
+    if (added_.contains(message.to)) return request_for_added(message);
     ServiceRequest request;
     json body = {{"coordinator", options_.name}};
     const auto call = calls_.find(message.id);
@@ -336,6 +458,9 @@ ServiceRequest CoordinatorService::request_for(const Message& message) {
         if (is_for_client) {
             request = call->second->request;
             transaction = call->second->action;
+            transaction["takes_ballot"] = true;
+            transaction["needs_action"] = !added_.empty();
+            if (!added_.empty()) request.takes_stream = false;  // the action can be long
         }
         transaction["id"] = message.id;
         transaction["vote_time_ms"] = options_.vote_time_ms;
@@ -344,7 +469,13 @@ ServiceRequest CoordinatorService::request_for(const Message& message) {
     } else {
         body["transaction_id"] = message.id;
     }
-    if (message.type == MessageType::global_commit && is_for_client) {
+    const bool has_ballot = is_for_client && message.type != MessageType::vote_request &&
+                            !call->second->ballot.is_null();
+    if (has_ballot) body["ballot"] = call->second->ballot;
+    if (message.type == MessageType::global_commit && has_ballot) {
+        request = call->second->request;
+        body["transaction"] = call->second->action;
+    } else if (message.type == MessageType::global_commit && is_for_client) {
         request.takes_stream = true;
         if (const auto prefer = call->second->request.headers.find("Prefer")) {
             request.headers.set("Prefer", std::string(*prefer));
@@ -374,15 +505,15 @@ void CoordinatorService::send(const Message& message) {
     log_sent(message);
     participants_.at(message.to)
         .send(request_for(message), lifetime_.guard([this, message](ServiceResult result) {
-            const int status = result.response.status;
-            const bool is_record_owner = message.to == record_owner_;
-            // A 503 of the record owner is the answer to the client; a 503 of another participant
-            // is no vote.
-            const bool is_refusal = is_record_owner && message.type == MessageType::vote_request;
-            if (result.ok() && status != 504 && (status != 503 || is_refusal)) {
-                const Message answer = read_answer(message, result.response);
-                log_received(answer);
-                coordinator_.step(answer);
+            std::optional<Message> answer;
+            if (result.ok()) {
+                answer = added_.contains(message.to)
+                             ? read_answer_of_added(message, result.response)
+                             : read_answer(message, result.response);
+            }
+            if (answer) {
+                log_received(*answer);
+                coordinator_.step(*answer);
             } else {
                 coordinator_.unanswered(message);
             }
@@ -390,36 +521,74 @@ void CoordinatorService::send(const Message& message) {
         }));
 }
 
-Message CoordinatorService::read_answer(const Message& sent, Response& response) {
-    Message answer;
-    answer.from = sent.to;
-    answer.to = sent.from;
-    answer.id = sent.id;
+std::optional<Message> CoordinatorService::read_answer_of_added(const Message& sent,
+                                                                const Response& response) {
+    if (sent.type != MessageType::vote_request) {
+        if (!is_success(response.status)) return std::nullopt;
+        return answer_to(sent, MessageType::acknowledgement);
+    }
+    const json body = response.status == 200 ? try_parse_json(response.body) : json();
+    const std::string vote = text_in(body, "vote");
+    if (vote != "commit" && vote != "abort") {
+        message_logger("two_phase")
+            ->warn("transaction {}: the response of {} is not a vote (status {})", sent.id, sent.to,
+                   response.status);
+        return std::nullopt;
+    }
+    silence_.note_vote(sent.to, true, scheduler_.now_us());
+    if (vote == "commit") return answer_to(sent, MessageType::vote_commit);
+    Message veto = answer_to(sent, MessageType::vote_abort);
+    veto.reason = text_in(body, "reason").substr(0, max_reason_bytes);
+    if (veto.reason.empty()) veto.reason = sent.to + " has refused this";
+    if (const auto call = calls_.find(sent.id); call != calls_.end()) {
+        call->second->answer = JSONResponse::error({409, "vetoed"}, veto.reason);
+    }
+    return veto;
+}
+
+std::optional<Message> CoordinatorService::read_answer(const Message& sent, Response& response) {
     const bool is_record_owner = sent.to == record_owner_;
-    if (sent.type == MessageType::vote_request) {
-        const json vote = response.status == 200 ? small_object(response) : json::object();
-        const bool agrees = vote.value("vote", "") == "commit";
-        answer.type = agrees ? MessageType::vote_commit : MessageType::vote_abort;
-        if (const auto call = calls_.find(sent.id); call != calls_.end() && is_record_owner) {
-            call->second->warning = response.headers.find(warning_header).value_or("");
+    const bool is_vote = sent.type == MessageType::vote_request;
+    // A 503 of the record owner is the answer to the client; a 503 of another participant is no
+    // vote.
+    if (response.status == 504 || (response.status == 503 && !(is_vote && is_record_owner))) {
+        return std::nullopt;
+    }
+    const auto found = calls_.find(sent.id);
+    Call* const call = found != calls_.end() ? found->second.get() : nullptr;
+    if (is_vote && is_vote_to_commit(response)) {
+        if (is_record_owner && call != nullptr) {
+            json vote = try_parse_json(response.body);
+            call->warning = response.headers.find(warning_header).value_or("");
+            call->ballot = vote.is_object() ? std::move(vote["ballot"]) : json();
+            call->voted_action = vote.is_object() ? std::move(vote["action"]) : json();
         }
-        if (!agrees) answer.reason = small_object(response).value("error", "");
+        return answer_to(sent, MessageType::vote_commit);
+    }
+    if (is_vote) {
+        Message refusal = answer_to(sent, MessageType::vote_abort);
+        refusal.reason = text_in(small_object(response), "error");
         // The record owner answers with success when it has done the same request before.
-        if (!agrees && !is_record_owner && is_success(response.status)) {
-            response = JSONResponse::error(409, answer.reason);
-        }
-    } else if (sent.type == MessageType::global_commit && !is_success(response.status)) {
-        answer.type = MessageType::global_abort;
-    } else {
-        answer.type = MessageType::acknowledgement;
+        if (!is_record_owner && is_success(response.status))
+            response = JSONResponse::error(409, refusal.reason);
+        if (call != nullptr) call->answer = std::move(response);
+        return refusal;
     }
-    const bool is_for_client = answer.type == MessageType::vote_abort ||
-                               (answer.type == MessageType::acknowledgement && is_record_owner &&
-                                sent.type == MessageType::global_commit);
-    if (const auto call = calls_.find(sent.id); is_for_client && call != calls_.end()) {
-        call->second->answer = std::move(response);
+    const bool is_commit = sent.type == MessageType::global_commit;
+    if (is_success(response.status)) {
+        if (is_commit && is_record_owner && call != nullptr) call->answer = std::move(response);
+        return answer_to(sent, MessageType::acknowledgement);
     }
-    return answer;
+    // Only 409 says that the log has an abort, and an abort needs a success to count as recorded.
+    if (!is_commit || response.status != 409) return std::nullopt;
+    const auto status = parse_number<int>(response.headers.find(refusal_header).value_or(""));
+    if (status && call != nullptr) {
+        response.status = *status;
+        response.headers.remove(refusal_header);
+        call->answer = std::move(response);
+        call->is_refused = true;
+    }
+    return answer_to(sent, MessageType::global_abort);
 }
 
 }  // namespace gavel::two_phase

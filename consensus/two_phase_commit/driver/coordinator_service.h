@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -14,6 +15,7 @@
 #include "common/runtime/lifetime.h"
 #include "common/runtime/scheduler.h"
 #include "consensus/two_phase_commit/coordinator.h"
+#include "consensus/two_phase_commit/driver/silence_watch.h"
 
 namespace gavel::two_phase {
 
@@ -26,25 +28,31 @@ namespace gavel::two_phase {
 void log_sent(const Message& message);
 void log_received(const Message& message);
 
+// True if one of Gavel's services has answered a vote_request with a vote to commit. Any other
+// response can be long, so this does not parse it.
+bool is_vote_to_commit(const Response& response);
+
 // Runs a Coordinator over HTTP.
 //
 //     POST /transactions                {"kind": "create", "request": {…}} or
-//                                       {"kind": "close", "auction_id": "…"}
+//                                       {"kind": "close", "auction_id": "…"}, or any write
+//                                       of the auction service that needs votes:
+//                                       {"kind": "write", "method": "…", "path": "…", "body": "…"}
 //     GET  /transactions                newest first; ?limit=, and ?before= for the next page
 //     GET  /transactions/<id>
 //     POST /transactions/<id>/inquiry   the decision for a participant: {"decision": "commit"},
-//                                       "abort" or "pending"
-//     GET  /livez, /readyz
+//                                       "abort", "pending" or "unknown"
+//     GET  /livez, /readyz              the second lists the `silent` added participants
 //
 // POST /transactions has the headers and the answers that the same request has at the auction
 // service. It needs the cluster's secret.
 //
-// A participant that does not vote is left out of later transactions until its GET /readyz
-// succeeds, and the client's request is repeated without it. That is safe because participants
-// follow the log: it contains the commits that they missed. Only the auction service, which owns
-// the records, must vote.
+// A service of Gavel that does not vote is left out of later transactions until its GET /readyz
+// succeeds, and the client's request is repeated without it. That is safe because the services
+// follow the log: it contains the commits that they missed. The auction service, which owns the
+// records, and the added participants (docs/api/participants.md) must always vote.
 //
-// Loop thread only. Borrows the scheduler and the clients, which add the cluster's secret.
+// Loop thread only. Borrows the scheduler and the clients, which add the credentials.
 class CoordinatorService : public JSONRequestHandler {
   public:
     struct Options {
@@ -54,6 +62,7 @@ class CoordinatorService : public JSONRequestHandler {
     struct Participant {
         std::string name;
         ServiceClient& client;
+        bool is_added = false;
     };
 
     // REQUIRES: there is a participant. The first one owns the records.
@@ -73,7 +82,11 @@ class CoordinatorService : public JSONRequestHandler {
         Response answer = {};          // of the record owner, or of the participant that refused
         const char* phase = nullptr;   // for the trace; null outside a transaction
         std::int64_t phase_began_us = 0;
-        std::string warning = {};  // of the record owner's vote to commit
+        // These three are of the record owner's vote to commit.
+        std::string warning = {};
+        nlohmann::json ballot = {};        // null: the record owner has prepared the transaction
+        nlohmann::json voted_action = {};  // for the added participants
+        bool is_refused = false;           // `answer` is the record owner's refusal of the commit
     };
 
     void begin(const JSONRequest& request, const Responder& respond);
@@ -87,12 +100,17 @@ class CoordinatorService : public JSONRequestHandler {
     void tick();
     void check_services();
     void read_unfinished();
+    void register_added(const nlohmann::json& page);
     void take_over(const nlohmann::json& page);
+    Response readiness() const;
     void pump();
     void send(const Message& message);
     void send_later(const Message& message);
     ServiceRequest request_for(const Message& message);
-    Message read_answer(const Message& sent, Response& response);
+    ServiceRequest request_for_added(const Message& message) const;
+    // Nothing if the response is no answer to the message.
+    std::optional<Message> read_answer(const Message& sent, Response& response);
+    std::optional<Message> read_answer_of_added(const Message& sent, const Response& response);
 
     const Options options_;
     Scheduler& scheduler_;
@@ -100,6 +118,11 @@ class CoordinatorService : public JSONRequestHandler {
     std::vector<std::string> names_;
     std::map<std::string, ServiceClient&> participants_;
     std::set<std::string> absent_;
+    std::set<std::string> added_;
+    SilenceWatch silence_;
+    // The auction service knows added_, and so refuses writes on which they have not voted.
+    bool is_registered_ = false;
+    bool is_registering_ = false;
     Coordinator coordinator_;
     std::map<std::string, std::shared_ptr<Call>> calls_;  // by transaction
 

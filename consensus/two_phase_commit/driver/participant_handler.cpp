@@ -37,7 +37,7 @@ MessageType answer_to(MessageType type, const Response& response) {
     if (type != MessageType::vote_request) {
         return response.status == 409 ? MessageType::global_abort : MessageType::acknowledgement;
     }
-    return response.body == vote_to_commit ? MessageType::vote_commit : MessageType::vote_abort;
+    return is_vote_to_commit(response) ? MessageType::vote_commit : MessageType::vote_abort;
 }
 
 // The lines of log_sent() have a fixed form, which lacks the transaction.

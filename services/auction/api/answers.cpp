@@ -317,9 +317,6 @@ namespace {
 using nlohmann::json;
 using State = TransactionTable::State;
 
-// The name of the auction service among a transaction's participants.
-constexpr const char* own_name = "auction_service";
-
 const char* name_of(State state) {
     switch (state) {
         case State::prepared: return "PENDING";
@@ -343,10 +340,10 @@ json votes_of(const TransactionTable::Entry& entry) {
     for (const auto& name : details.participants) {
         const bool agreed = entry.state == State::committed ||
                             std::count(details.agreed.begin(), details.agreed.end(), name) > 0 ||
-                            (name == own_name && !has_voted_against(entry));
-        const bool refused =
-            name == details.refused_by || (name == own_name && has_voted_against(entry));
-        votes[name] = agreed ? json("commit") : refused ? json("abort") : json();
+                            (name == own_participant_name && !has_voted_against(entry));
+        const bool refused = name == details.refused_by ||
+                             (name == own_participant_name && has_voted_against(entry));
+        votes[name] = refused ? json("abort") : agreed ? json("commit") : json();
     }
     return votes;
 }
@@ -362,13 +359,16 @@ json transaction_json(const std::string& id, const TransactionTable::Entry& entr
     std::string reason = details.reason;
     std::string refused_by = details.refused_by;
     if (has_voted_against(entry)) {
-        refused_by = own_name;
+        refused_by = own_participant_name;
         const auto refusal = refusal_of(entry.vote.code, entry.vote.status);
-        reason = refusal ? refusal->message : "there was nothing to change";
+        reason = refusal ? refusal->message : no_change_reason;
     }
     return {{"id", id},
-            {"kind", details.creates ? "create" : "close"},
-            {"auction_id", std::to_string(entry.vote.auction_id)},
+            {"kind", details.creates ? "create"
+                     : details.edits ? "edit"
+                                     : "close"},
+            {"auction_id",
+             entry.vote.auction_id == 0 ? json() : json(std::to_string(entry.vote.auction_id))},
             {"name", details.name},
             {"state", name_of(entry.state)},
             {"votes", votes_of(entry)},
@@ -378,8 +378,7 @@ json transaction_json(const std::string& id, const TransactionTable::Entry& entr
             {"started", seconds(entry.began_us)},
             {"deadline", seconds(entry.deadline_us)},
             {"decided", seconds(entry.decided_us)},
-            {"finished",
-             seconds(entry.state == State::aborted ? entry.decided_us : details.finished_us)},
+            {"finished", seconds(entry.needs_finish() ? details.finished_us : entry.decided_us)},
             {"position", entry.vote.index}};
 }
 

@@ -47,6 +47,11 @@ Response archive_unavailable();
 // The error text of the outcome; "" if it is no refusal.
 std::string_view refusal_text(const Outcome& outcome);
 
+// The name of the auction service among a transaction's participants.
+inline constexpr const char* own_participant_name = "auction_service";
+// The reason for the abort of a transaction whose action has succeeded without an effect.
+inline constexpr const char* no_change_reason = "there was nothing to change";
+
 // A transaction for operators: `id`, `kind`, `auction_id`, `name`, `state` (PENDING, COMMIT or
 // ABORT), `votes`, `acknowledged`, `reason`, `refused_by`, the times `started`,
 // `deadline`, `decided` and `finished`, and `position`, before which the next page of a list

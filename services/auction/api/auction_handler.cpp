@@ -75,7 +75,7 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
     add(open_work_handler(submitter_.house(), people_, courier_));
     add(reserves_handler(submitter_.house()));
     add(settlement_handler(submitter_));
-    add(transactions_handler(submitter_));
+    add(transactions_handler(submitter_, router()));
     add(settings_handler(submitter_));
     add(announcements_handler(submitter_, people_));
     add(mail_facts_handler(house_));

@@ -292,6 +292,7 @@ class Authorization {
     void operator()(const RedeemLink&) const {}
 
     // Only other services send these, and the owner of the log.
+    void operator()(const BeginTransaction&) const {}
     void operator()(const CommitTransaction&) const {}
     void operator()(const AbortTransaction&) const {}
     void operator()(const FinishTransaction&) const {}

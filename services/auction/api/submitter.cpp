@@ -14,6 +14,7 @@
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/secret_bids.h"
 #include "services/auction/book/action_traits.h"
+#include "services/auction/book/decisions/transactions.h"
 #include "services/auction/book/merging/name_on_lot.h"
 #include "services/auction/house/admission.h"
 #include "services/contract/input.h"
@@ -105,6 +106,18 @@ bool grants_access(const Action& action) {
            action.is<ConsentToCharges>();
 }
 
+// A route can read another action from the same request, as after a change of a sale's defaults.
+// Throws HTTPError.
+void add_ballot(const TransactionStep& step, Command& command) {
+    const auto kind = voted_kind(command.action);
+    if (!kind) throw bad_request("a transaction must create, edit or close a lot");
+    if (!step.vote && step.fingerprint != fingerprint_of(command.action)) {
+        throw HTTPError({409, "aborted"}, "the lot differs from the one that was voted on");
+    }
+    command.ballot = step.ballot;
+    command.ballot->kind = *kind;
+}
+
 // For a refusal without a log entry, which a deposed leader would decide from an outdated book.
 Render for_current_leader(Render render) {
     return [render = std::move(render)](const Outcome& outcome) {
@@ -165,6 +178,9 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
     }
     complete_action(action, mode, house_);
     Command command{.action = std::move(action)};
+    const auto* const step =
+        request != nullptr ? dynamic_cast<const TransactionStep*>(request->context()) : nullptr;
+    if (step != nullptr) add_ballot(*step, command);
     if (caller.role) command.caller = caller.name();
     if (grants_access(command.action)) command.if_credential = caller.credential;
     command.time_us = house_.clock().to_log_us(began_us);  // for admission; set again at append
@@ -180,7 +196,8 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
     const SaltHeader salts(command.action, auction);
     admit(std::move(command),
           {std::move(client), began_us, std::move(render), Reply{caller, respond}, salts,
-           request != nullptr ? request->trace() : nullptr});
+           request != nullptr ? request->trace() : nullptr, 0,
+           step != nullptr ? step->vote : nullptr});
 }
 
 Task<Response> Submitter::submit(const Caller& sender, const JSONRequest* request, Action action,
@@ -246,6 +263,11 @@ void Submitter::admit(Command&& command, Sender sender) {
         if (refused) return reply(for_current_leader(render)(*refused));
     }
     if (answer_if_final(command, sender) || answer_if_missed(command, sender)) return;
+    if (sender.vote) return reply(sender.vote(command, for_current_leader(render)));
+    if (!command.ballot && lacks_votes(book, command)) {
+        const Outcome refused{.index = book.last_index(), .code = OutcomeCode::needs_transaction};
+        return reply(for_current_leader(render)(refused));
+    }
     if (command.idempotency && cannot_spend(caller, book.accounts())) {
         Command without_key = command;
         without_key.idempotency.reset();
@@ -330,10 +352,12 @@ void Submitter::read_keys(const JSONRequest& request, const CallingAccount& call
         read_idempotency(request, command.action, has_account ? command.caller : std::nullopt);
     command.session = read_session(request);
     if (takes_condition(command.action)) command.unchanged_since = read_unchanged_since(request);
-    const bool prepares = command.action.is<PrepareTransaction>();
+    const bool is_transaction = command.ballot || command.action.is<PrepareTransaction>();
     // A coordinator repeats a request with another transaction id, so the fingerprint must not
     // depend on that id.
-    if (prepares && command.session) command.session->fingerprint = fingerprint_of(command.action);
+    if (is_transaction && command.session) {
+        command.session->fingerprint = fingerprint_of(command.action);
+    }
     match_older_fingerprint(command, house_.live().book(), request);
 }
 

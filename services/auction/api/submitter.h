@@ -24,6 +24,18 @@ namespace gavel::auction {
 
 using Render = std::function<Response(const Outcome&)>;
 
+// The context of a write that is a step of a transaction (transactions/ballot_box.h).
+// The write passes through its usual route twice: for the vote, and for the commit.
+struct TransactionStep : RequestContext {
+    using Vote = std::function<Response(const Command&, const Render&)>;
+
+    Ballot ballot;
+    // For the vote: responds in place of the log, if the command has passed all checks before it.
+    Vote vote;
+    // For the commit: the fingerprint_of() the action that was voted on.
+    std::uint64_t fingerprint = 0;
+};
+
 // The path of every write from its action to its response: rights, keys, admission, the log, and
 // the receipt. Loop thread only. Borrows the house and its images.
 class Submitter {
@@ -93,6 +105,7 @@ class Submitter {
         SaltHeader salts;
         std::shared_ptr<Trace> trace;
         int waits = 0;  // how often the bid has waited for a rival
+        TransactionStep::Vote vote = {};
     };
 
     // Responds with a final outcome or a refusal, or passes the command to the house.

@@ -127,6 +127,7 @@ GAVEL_ACTION(RecallLedger,       always,             nullptr,      client,      
 // A prepare uses the admission and the key of the action that it prepares. action_of() in journal.h
 // determines which act a transaction adds to the journal.
 GAVEL_ACTION(PrepareTransaction, always,             nullptr,      client,      none,      none)
+GAVEL_ACTION(BeginTransaction,   always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(CommitTransaction,  always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(AbortTransaction,   always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(FinishTransaction,  always,             nullptr,      client,      none,      none)

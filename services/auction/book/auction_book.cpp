@@ -149,6 +149,7 @@ Applied AuctionBook::apply(const Command& command, std::uint64_t index) {
         checks_book_invariants()
             ? take_checked_effect(*this, command, [&] { return take_effect(command); })
             : take_effect(command);
+    if (command.ballot) record_decision(command, applied);
     if (has_archive()) {
         archive_old_auctions(applied.left);
         archive_old_heads(applied.left);
@@ -173,6 +174,7 @@ Applied AuctionBook::take_effect(const Command& command) {
     if (restore_.is_waiting && !refused && must_wait_for_restore(*this, command)) {
         refused = Outcome{.code = OutcomeCode::restore_waiting};
     }
+    if (!refused) refused = refusal_by_votes(command);
     if (!refused) refused = use_ledger(command);
     const bool respects_keys = command.rules_version >= Command::rules_with_records;
     if (!refused && respects_keys && transactions_.holds_key_of(command) != nullptr) {

@@ -279,6 +279,7 @@ class AuctionBook {
     Outcome decide(const RecordArrival& arrival, const Command&);
     Outcome decide(const AcceptTerms& accept, const Command&);
     Outcome decide(const PrepareTransaction& prepare, const Command& command);
+    Outcome decide(const BeginTransaction& begin, const Command&);
     Outcome decide(const CommitTransaction& commit, const Command&);
     Outcome decide(const AbortTransaction& abort, const Command&);
     Outcome decide(const FinishTransaction& finish, const Command&);
@@ -401,6 +402,10 @@ class AuctionBook {
                                std::optional<std::int64_t> affordable_units,
                                OutcomeCode without_rules, ApplyRules action);
     Outcome vote_to_close(AuctionId id);
+    // The command lacks the vote of a participant, or its votes do not hold any more.
+    std::optional<Outcome> refusal_by_votes(const Command& command) const;
+    // Records the decision that follows from the outcome. REQUIRES: the command has a ballot
+    void record_decision(const Command& command, const Applied& applied);
     void add_act(Auction& auction, Action action, std::string entered_by = {});
     Receipt append_to_journal(Auction& auction, const JournalAct& act);
     void add_receipt_key(const Command& command);

@@ -27,6 +27,18 @@ AuctionId auction_of(const Action& action) {
     });
 }
 
+std::optional<Ballot::Kind> voted_kind(const Action& action) {
+    if (const auto* const prepare = std::get_if<PrepareTransaction>(&action)) {
+        const bool creates = std::holds_alternative<CreateAuction>(prepare->action);
+        return creates ? Ballot::Kind::create : Ballot::Kind::close;
+    }
+    if (action.is<CreateAuction>()) return Ballot::Kind::create;
+    if (action.is<CloseAuction>()) return Ballot::Kind::close;
+    const auto* const correct = std::get_if<CorrectAuction>(&action);
+    const bool edits = action.is<EditAuction>() || (correct != nullptr && correct->amendment);
+    return edits ? std::optional(Ballot::Kind::edit) : std::nullopt;
+}
+
 Outcome restored_outcome(Outcome stored, const Action& action) {
     const auto is_on_sale = []<class T>(const T& known) {
         if constexpr (requires { known.sale_id; }) return !std::is_same_v<T, CreateAuction>;

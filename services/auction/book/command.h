@@ -199,8 +199,32 @@ struct SetClockOffset {
     bool operator==(const SetClockOffset&) const = default;
 };
 
-// The first phase of two-phase commit (Gray 1978, "Notes on Data Base Operating Systems", section
-// 5.8.3.3): the action is checked and stored, and takes effect with CommitTransaction.
+// What the auction service knew of a transaction when it voted to commit. The coordinator returns
+// it with the decision, so that any later owner of the log can carry that out.
+struct Ballot {
+    enum class Kind : std::uint8_t { create, edit, close };
+    std::string transaction;  // the coordinator's id; 1 to limits::max_transaction_id_bytes
+    Kind kind = Kind::create;
+    AuctionId lot = 0;                           // 0 for a create
+    std::string name = {};                       // of the lot
+    std::vector<std::string> participants = {};  // that vote; at most limits::max_participants
+    std::int64_t began_us = 0;                   // log time
+    std::int64_t deadline_us = 0;                // log time; a later commit is refused
+    std::uint32_t edits = 0;                     // edit_count() of the lot
+    std::uint64_t key_hash = 0;                  // TransactionTable::key_hash() of the command
+    bool operator==(const Ballot&) const = default;
+};
+
+// Records a transaction as pending before an added participant is asked for its vote, so that this
+// participant learns the decision even if the coordinator fails. It locks nothing. The commit is a
+// command with Command::ballot.
+struct BeginTransaction {
+    Ballot ballot;
+    bool operator==(const BeginTransaction&) const = default;
+};
+
+// The vote of the auction service while a node or the coordinator runs release 0.7: the action is
+// checked and stored, its lot is locked, and it takes effect with CommitTransaction.
 struct PrepareTransaction {
     std::string transaction;  // the coordinator's id; 1 to limits::max_transaction_id_bytes
     std::variant<CreateAuction, CloseAuction> action;
@@ -223,6 +247,7 @@ struct AbortTransaction {
     std::string reason = {};
     std::string refused_by = {};           // the participant that voted against it; "": none
     std::vector<std::string> agreed = {};  // the participants that had voted for it
+    Boxed<Ballot> ballot = {};             // describes a transaction that is not in the log yet
     bool operator==(const AbortTransaction&) const = default;
 };
 
@@ -537,7 +562,7 @@ using ActionVariant = std::variant<
     CardFact, GiveUpRefund, ChangeGuests, CopyLot, SaveCard, RemoveCard, ConsentToCharges,
     ChargeCards, GiveUpCharges, AssignPayment, ConfirmRestore, AddReceiptKey, ChangeSetup,
     FinishRestore, NoteRequest, ChangeDelivery, SendAnnouncement, ReleaseTickets, ChangeSeats,
-    RecordArrival, UndoPayment, GiveTimeBack, MoveLot, DecideRefunds>;
+    RecordArrival, UndoPayment, GiveTimeBack, MoveLot, DecideRefunds, BeginTransaction>;
 
 // Only command.cpp compiles these members, which have a branch for each alternative.
 struct Action : ActionVariant {
@@ -626,8 +651,7 @@ struct Command {
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;
     std::int64_t time_us = 0;  // log time; the log's owner sets it when it appends the command
-    // At most one of the two keys. The key of a transaction is in its prepare; its outcome is that
-    // of the commit.
+    // At most one of the two keys. The key of a prepare gets the outcome of the commit.
     std::optional<IdempotencyKey> idempotency = std::nullopt;
     std::optional<SessionKey> session = std::nullopt;
     // The account whose credential the request had, like "#42"; "#0" is the house. Before version
@@ -644,6 +668,9 @@ struct Command {
     std::string key_secret = {};
     // The command has no effect if this credential of its caller has ended; 0: no condition.
     CredentialId if_credential = 0;
+    // The command is the commit of this transaction. If the book refuses it, the transaction is
+    // aborted.
+    Boxed<Ballot> ballot = {};
     Action action;
     bool operator==(const Command&) const = default;
 };
@@ -657,6 +684,9 @@ auto visit_requested(const Action& action, Visit visit) {
 
 // The auction that the action names, or 0, which is no id.
 AuctionId auction_of(const Action& action);
+
+// Nothing for an action on which no participant votes.
+std::optional<Ballot::Kind> voted_kind(const Action& action);
 
 // The outcome that the action had, from one that was stored under its key. Stored outcomes have
 // `sale_id` and `affected` in the places of `auction_id` and `bid_count` (format/encoding.h).

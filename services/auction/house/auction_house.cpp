@@ -96,6 +96,11 @@ SubmitError AuctionHouse::not_caught_up() const {
     return is_caught_up_owner() ? SubmitError::none : refusal_of(log_->append_error());
 }
 
+SubmitError AuctionHouse::append_refusal() const {
+    const AppendError error = log_->append_error();
+    return error == AppendError::none ? SubmitError::none : refusal_of(error);
+}
+
 std::string AuctionHouse::not_ready_because() const {
     if (!is_current()) return "the log is being read";
     if (feed_->suspended()) return "the events before the snapshot are being fetched";
@@ -162,7 +167,7 @@ void AuctionHouse::submit(Command command, Done done) {
     if (owns_log_ && lock_queue_.keep_if_locked(command, done)) return;
     command.rules_version = rules_version();
     if (command.rules_version < format_version &&
-        first_rules_version(command.action) > command.rules_version) {
+        (command.ballot || first_rules_version(command.action) > command.rules_version)) {
         done(SubmitError::old_node, nullptr);
         return;
     }

@@ -130,6 +130,8 @@ class AuctionHouse : public StateMachine {
     // The refusal for a request that must see every acknowledged command, for example to know
     // which credentials are valid; `none` if this process is_caught_up_owner().
     SubmitError not_caught_up() const;
+    // The refusal that the log would give a command now; `none` if it has room.
+    SubmitError append_refusal() const;
     // The book has every command that was acknowledged before this process started. If it was
     // written by a release before the previous one, the log's owner has also appended a command in
     // a newer format, so that no request meets the older rules.

@@ -85,7 +85,7 @@ class ExpiryWatch {
             }
         }
         for (auto& id : book_.transactions().overdue(now_us, limits::max_ended_at_once)) {
-            actions.emplace_back(AbortTransaction{std::move(id), "it was not decided in time"});
+            actions.emplace_back(AbortTransaction{std::move(id), undecided_reason});
         }
         expiring_ = actions.size();
         for (auto& action : actions) {

@@ -58,10 +58,10 @@ void WritePath::create(const JSONRequest& request, const nlohmann::json& auction
     read_name(auction);
     read_starting_bid(auction);
     read_description(auction);
-    // A vote could not promise a place in a sale until the commit.
     const bool is_in_sale = !auction.value("sale_id", nlohmann::json()).is_null();
     if (coordinator_.client == nullptr || is_in_sale) {
-        return send(auctions_, request, 0, "/auctions", json_text(auction), std::move(callback));
+        return send_or_put_to_vote(request, 0, "/auctions", json_text(auction),
+                                   std::move(callback));
     }
     const nlohmann::json transaction{{"kind", "create"}, {"request", auction}};
     send(coordinator_, request, 0, "/transactions", json_text(transaction), std::move(callback));
@@ -131,8 +131,29 @@ void WritePath::correct(const JSONRequest& request, std::uint64_t auction_id, Ca
 
 void WritePath::send_body(const JSONRequest& request, std::string path, std::uint64_t auction_id,
                           Callback callback) {
-    send(auctions_, request, auction_id, std::move(path), std::string(request.body()),
-         std::move(callback));
+    send_or_put_to_vote(request, auction_id, std::move(path), std::string(request.body()),
+                        std::move(callback));
+}
+
+// Only the auction service knows whether there is an added participant, and on what it votes.
+void WritePath::send_or_put_to_vote(const JSONRequest& request, std::uint64_t auction_id,
+                                    std::string&& path, std::string&& body, Callback callback) {
+    if (coordinator_.client == nullptr) {
+        return send(auctions_, request, auction_id, std::move(path), std::move(body),
+                    std::move(callback));
+    }
+    const auto respond = std::make_shared<Callback>(std::move(callback));
+    auto put_to_vote = lifetime_.guard([this, request, auction_id, path, body, respond] {
+        const nlohmann::json write{
+            {"kind", "write"}, {"method", request.method()}, {"path", path}, {"body", body}};
+        send(coordinator_, request, auction_id, "/transactions", json_text(write),
+             std::exchange(*respond, nullptr));
+    });
+    send(auctions_, request, auction_id, std::move(path), std::move(body),
+         [put_to_vote = std::move(put_to_vote), respond](Response answer) mutable {
+             if (answer.headers.find(error_header) == "needs_transaction") put_to_vote();
+             if (*respond) (*respond)(std::move(answer));
+         });
 }
 
 Task<Response> WritePath::call(ServiceRequest request) {
@@ -154,6 +175,7 @@ void WritePath::transmit(const Target& target, ServiceRequest&& outgoing,
     if (must_be_repeatable && target.waits_for_cluster) {
         outgoing.timeout_ms = limits::behind_cluster_timeout_ms;
     }
+    if (target.is_transaction) outgoing.method = "POST";
     const std::uint64_t number = must_be_repeatable ? add_write_number(outgoing) : 0;
     auto finish = lifetime_.guard([this, number, without_bids,
                                    is_bid = target.is_for_bids](Response& answer) {

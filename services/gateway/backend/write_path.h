@@ -26,6 +26,8 @@ namespace gavel::gateway {
 //     buy_now, retract, cancel    auction service
 //     accounts and credentials    auction service
 //
+// Edits, and lots in a sale, go through the coordinator only if an added participant must vote.
+//
 // An invalid request throws HTTPError 400 here and is sent nowhere. The gateway adds to each write:
 //
 // - Its condition. `If-Match` names states that the client has seen; the auction service knows only
@@ -89,6 +91,7 @@ class WritePath {
     Task<Response> call(ServiceRequest request);
 
     BidFailures& bid_failures() { return bid_failures_; }
+    bool has_coordinator() const { return coordinator_.client != nullptr; }
     std::uint64_t acknowledged_index() const { return acknowledged_index_; }
     // The auction service has another log, in which the index means nothing.
     void forget_acknowledged() { acknowledged_index_ = 0; }
@@ -106,6 +109,8 @@ class WritePath {
     Target target_of_bid(const JSONRequest& request, std::uint64_t auction_id) const;
     void send(const Target& target, const JSONRequest& request, std::uint64_t auction_id,
               std::string&& path, std::string&& body, Callback callback);
+    void send_or_put_to_vote(const JSONRequest& request, std::uint64_t auction_id,
+                             std::string&& path, std::string&& body, Callback callback);
     // `without_bids`: whether the answer has auctions without bids; nothing if it has no auctions.
     void transmit(const Target& target, ServiceRequest&& outgoing, std::optional<bool> without_bids,
                   Callback callback);

@@ -117,9 +117,14 @@ std::vector<SharedProbe::Target> HealthWatch::coordinators_and_setup() const {
 
 void HealthWatch::note_coordinators_and_setup(const Answers& answers) {
     facts_.coordinators.clear();
+    facts_.silent_participants.clear();
     for (std::size_t i = 0; i < parts_.coordinators.size(); ++i) {
         facts_.coordinators.push_back(
             {parts_.coordinators[i].address, answers[i].status != 0, answers[i].ok()});
+        json readiness = answers[i].object();
+        for (const json& name : readiness["silent"]) {
+            if (name.is_string()) ++facts_.silent_participants[name.get<std::string>()];
+        }
     }
     json setup = answers.back().object();
     facts_.is_setup_known = parts_.setup == nullptr || setup["problems"].is_array();

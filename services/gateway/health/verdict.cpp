@@ -92,8 +92,8 @@ class HealthJudge {
         }
     }
 
-    // A lost participant of two-phase commit does not stop creates and closes: the coordinator
-    // aborts one transaction, and repeats it without that participant. Bids go past a lost bidding
+    // A lost service does not stop creates and closes: the coordinator
+    // aborts one transaction, and repeats it without that service. Bids go past a lost bidding
     // service.
     void check_services() {
         for (const auto& service : facts_.services) {
@@ -113,6 +113,11 @@ class HealthJudge {
             if (one.answers && (one.is_ready || !verdict_.is_log_writable)) continue;
             add({"coordinator_lost", one.name});
             if (++lost == facts_.coordinators.size()) add({"no_coordinator"}, HealthState::down);
+        }
+        for (const auto& [name, count] : facts_.silent_participants) {
+            const bool stops_all = count + lost >= facts_.coordinators.size();
+            add({"participant_silent", name},
+                stops_all ? HealthState::down : HealthState::degraded);
         }
     }
 

@@ -1,7 +1,9 @@
 #pragma once
 
 #include <array>
+#include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -57,6 +59,8 @@ struct HealthFacts {
     bool do_bids_fail = false;  // see BidFailures
     std::vector<Service> services;
     std::vector<Service> coordinators;
+    // The added participants, each with the number of coordinators that get no answer from it.
+    std::map<std::string, std::size_t> silent_participants;
     Provider mail = Provider::fine;
     Provider cards = Provider::fine;
     bool is_restore_unconfirmed = false;

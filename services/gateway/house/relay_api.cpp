@@ -54,6 +54,21 @@ JSONRequest with_after_as_before(JSONRequest request) {
     return request;
 }
 
+// Puts the transactions that only the leader's memory has before those of the log.
+void add_pending_transactions(Response& page, const Response& of_leader, std::uint64_t limit) {
+    nlohmann::json body = try_parse_json(page.body);
+    nlohmann::json pending = try_parse_json(of_leader.body);
+    if (!body.contains("transactions") || !pending.contains("transactions")) return;
+    nlohmann::json& list = body["transactions"];
+    for (nlohmann::json& one : pending["transactions"]) {
+        const auto is_same = [&one](const auto& logged) { return logged.at("id") == one.at("id"); };
+        if (std::none_of(list.begin(), list.end(), is_same))
+            list.insert(list.begin(), std::move(one));
+    }
+    while (list.size() > limit) list.erase(list.size() - 1);
+    page.body = json_text(body);
+}
+
 // The service does not say whether more transactions follow, so every full page has a `next`.
 void add_next_transaction(Response& page, std::uint64_t limit) {
     nlohmann::json body = try_parse_json(page.body);
@@ -114,8 +129,19 @@ Task<Response> RelayAPI::read_notifications(JSONRequest request) {
 
 Task<Response> RelayAPI::read_transactions(JSONRequest request) {
     const auto limit = request.query_number("limit", limits::max_transaction_page);
+    std::optional<Task<Response>> pending;
+    if (parts_.writes.has_coordinator() && !request.query("after") && !request.query("before")) {
+        constexpr std::int64_t leader_patience_ms = 250;  // the list also works without a leader
+        ServiceRequest question = following(request, "GET", "/two_phase/pending");
+        question.timeout_ms = leader_patience_ms;
+        pending = pass_on(parts_.auctions, "auction service", std::move(question));
+    }
     Response list = co_await read_from_service(&parts_.auctions, "auction service", "/transactions",
                                                with_after_as_before(request));
+    if (pending) {
+        const Response of_leader = co_await *pending;
+        add_pending_transactions(list, of_leader, limit.value_or(limits::max_transaction_page));
+    }
     const bool is_page = limit || request.query("after");
     if (is_page) add_next_transaction(list, limit.value_or(limits::max_transaction_page));
     co_return list;

@@ -76,8 +76,10 @@ std::unique_ptr<JSONRequestHandler> charges_handler(Submitter& submitter, People
 // offers to the next bidder.
 std::unique_ptr<JSONRequestHandler> settlement_handler(Submitter& submitter);
 
-// The messages of coordinators, and the list of transactions.
-std::unique_ptr<JSONRequestHandler> transactions_handler(Submitter& submitter);
+// The messages of coordinators, and the list of transactions. `writes` has the routes that create,
+// edit and close lots.
+std::unique_ptr<JSONRequestHandler> transactions_handler(Submitter& submitter,
+                                                         const Router& writes);
 
 // The profile of the house, and the settings and messages that other services keep in the log.
 std::unique_ptr<JSONRequestHandler> settings_handler(Submitter& submitter);

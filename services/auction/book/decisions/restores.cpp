@@ -7,6 +7,7 @@
 #include "common/base/mutant.h"
 #include "common/base/text.h"
 #include "services/auction/book/billing/cards/card_payments.h"
+#include "services/auction/book/decisions/transactions.h"
 
 namespace gavel::auction {
 namespace {
@@ -110,6 +111,10 @@ Outcome AuctionBook::decide(const BeginGeneration& generation, const Command& co
     generations_.emplace(last_index_, generation.id);
     accounts_.end_setup_sessions();
     note_restore(billing_context(command));
+    // The backup may be restored where there is no coordinator. Otherwise they add theirs again.
+    if (command.rules_version >= Command::rules_of_0_8) {
+        settings_.apply({added_participants_setting, "", SetSetting::When::exists}, last_index_);
+    }
     if (command.rules_version < Command::rules_with_restore_wait) return {};
     if (!restore_.is_waiting) {
         restore_.is_waiting = generation.waits;

@@ -27,6 +27,7 @@ struct Parts {
     enum : std::uint8_t {
         idempotency = 1,
         session = 2,
+        ballot = 4,
         credential = 8,
         key_secret = 0x10,
         search = 0x20,
@@ -112,7 +113,8 @@ std::vector<Kind> list_kinds(std::type_identity<std::variant<All...>>, KindOf<Li
         kind(29, FinishRestore{}), kind(29, AssignPayment{}), kind(30, NoteRequest{}),
         kind(31, ChangeDelivery{}), kind(33, SendAnnouncement{}), kind(33, ReleaseTickets{}),
         kind(33, ChangeSeats{}), kind(33, RecordArrival{}), kind(35, UndoPayment{}),
-        kind(36, GiveTimeBack{}), kind(36, MoveLot{}), kind(36, DecideRefunds{}));
+        kind(36, GiveTimeBack{}), kind(36, MoveLot{}), kind(36, DecideRefunds{}),
+        kind(36, BeginTransaction{}));
 }
 
 const std::vector<Kind>& kinds() {
@@ -485,6 +487,21 @@ void require_participants(const std::vector<std::string>& names, const auto& cod
                   "a transaction has too many participants");
 }
 
+void fields(Is<Ballot> auto& ballot, auto& codec) {
+    codec(ballot.transaction, ballot.kind, ballot.lot, ballot.name, ballot.participants,
+          ballot.began_us, ballot.deadline_us);
+    codec.numbered(field<1, 36>(ballot.edits), field<2, 36>(ballot.key_hash));
+    require_length(ballot.transaction, limits::max_transaction_id_bytes, codec);
+    codec.require(ballot.kind <= Ballot::Kind::close, "a transaction has an unknown kind");
+    require_participants(ballot.participants, codec);
+    require_time(ballot.began_us, codec);
+    require_time(ballot.deadline_us, codec);
+}
+
+void fields(Is<BeginTransaction> auto& begin, auto& codec) {
+    codec(begin.ballot);
+}
+
 void fields(Is<PrepareTransaction> auto& prepare, auto& codec) {
     codec(prepare.transaction);
     require_length(prepare.transaction, limits::max_transaction_id_bytes, codec);
@@ -513,6 +530,7 @@ void fields(Is<AbortTransaction> auto& abort, auto& codec) {
     require_length(abort.transaction, limits::max_transaction_id_bytes, codec);
     if (codec.version < Command::rules_with_records) return;
     codec(abort.reason, abort.refused_by, abort.agreed);
+    codec.numbered(field<1, 36>(abort.ballot));
     require_participants(abort.agreed, codec);
 }
 
@@ -734,6 +752,7 @@ void optional_parts(auto& command, auto& codec) {
     if (command.searched_batches != 0) codec(command.searched_batches);
     if (!command.key_secret.empty()) codec(command.key_secret);
     if (command.if_credential != 0) codec(command.if_credential);
+    if (command.ballot) codec(*command.ballot);
 }
 
 }  // namespace
@@ -748,7 +767,7 @@ std::string encode(const Command& command) {
         (command.unchanged_since ? Parts::condition : 0) | (command.caller ? Parts::caller : 0) |
         (command.searched_batches != 0 ? Parts::search : 0) |
         (command.key_secret.empty() ? 0 : Parts::key_secret) |
-        (command.if_credential != 0 ? Parts::credential : 0);
+        (command.if_credential != 0 ? Parts::credential : 0) | (command.ballot ? Parts::ballot : 0);
     out(record_layout, out.version, command.time_us, static_cast<std::uint8_t>(parts));
     optional_parts(command, out);
     write_action(out, command.action);
@@ -772,7 +791,8 @@ Command decode(std::string_view record) {
                "a record was made under rules that this version does not know");
     const auto parts = in.u8();
     constexpr int all_parts = Parts::idempotency | Parts::session | Parts::condition |
-                              Parts::caller | Parts::search | Parts::key_secret | Parts::credential;
+                              Parts::caller | Parts::search | Parts::key_secret |
+                              Parts::credential | Parts::ballot;
     constexpr int both_keys = Parts::idempotency | Parts::session;
     in.require((parts & ~all_parts) == 0 && (parts & both_keys) != both_keys,
                "a record has an unknown kind of key");
@@ -786,6 +806,9 @@ Command decode(std::string_view record) {
     command.key_secret.resize(has_secret ? 1 : 0);
     const bool has_credential = (parts & Parts::credential) != 0;
     command.if_credential = has_credential ? 1 : 0;
+    if ((parts & Parts::ballot) != 0) command.ballot = Ballot();
+    in.require(!command.ballot || in.version >= Command::rules_of_0_8,
+               "a record has a ballot, which its rules do not know");
     optional_parts(command, in);
     in.require(!has_credential || (command.if_credential != 0 &&
                                    in.version >= Command::rules_with_ordered_revocations),
@@ -810,6 +833,9 @@ Command decode(std::string_view record) {
     in.require(!(command.idempotency && is_decision) &&
                    !(command.session && (is_decision || is_old_prepare)),
                "a record has a key with a transaction that can have none");
+    in.require(!command.ballot || (voted_kind(command.action) == command.ballot->kind &&
+                                   !command.action.is<PrepareTransaction>()),
+               "a record has a ballot for another kind of action");
     in.expect_end();
     return command;
 }

@@ -48,7 +48,8 @@ namespace gavel::auction {
 //     bids that must lie on the steps;
 //     refunds of a lot with its premium; discounts on the whole bill that include tax; a close
 //     that takes an item off the screen; slips that end sooner when a bidder gets another role;
-//     confirmed payments; paid bills that a closed sale issues
+//     confirmed payments; paid bills that a closed sale issues;
+//     transactions that one entry records and carries out; added participants
 inline constexpr std::uint8_t format_version = 36;
 
 // Before this version, records and snapshots were numbered separately: records by the version of

@@ -88,11 +88,14 @@ void fields(Is<TransactionTable::Details> auto& details, auto& codec) {
           details.reason, details.acknowledged, details.finished_us);
 }
 
-// The fields of a transaction that was committed or aborted.
+// The fields of a transaction that is begun, committed or aborted.
 void fields(Is<TransactionTable::Entry> auto& entry, auto& codec) {
     codec(entry.decided_us, entry.began_us, entry.fingerprint, entry.vote, entry.decided);
     if (codec.version >= Layout::with_transaction_details) codec(entry.details);
-    codec.numbered(field<1, 34>(entry.kept_deadline_us));
+    codec.numbered(field<1, 34>(entry.kept_deadline_us),        //
+                   field<2, 36>(entry.details.edits),           //
+                   field<3, 36>(entry.has_added_participants),  //
+                   field<4, 36>(entry.key_hash));
 }
 
 void TransactionTable::write(Encoder& out) const {
@@ -104,6 +107,8 @@ void TransactionTable::write(Encoder& out) const {
     for (const auto* decided : {&committed_, &aborted_}) {
         out.list(*decided, [&](const auto& name) { out(name, entries_.at(name)); });
     }
+    if (out.version < Command::rules_of_0_8) return;
+    out.list(begun_, [&](const auto& name) { out(name, entries_.at(name)); });
 }
 
 void TransactionTable::read(Decoder& in, std::int64_t now_us) {
@@ -119,6 +124,17 @@ void TransactionTable::read(Decoder& in, std::int64_t now_us) {
             entry.deadline_us = entry.kept_deadline_us;
             insert(transaction, std::move(entry));
         });
+    }
+    if (in.version < Command::rules_of_0_8) return;
+    for (auto items_left = in.count(1); items_left > 0; --items_left) {
+        const auto transaction = in.next<std::string>();
+        in.require(
+            find(transaction) == nullptr && (begun_.empty() || transaction > *begun_.rbegin()),
+            "a transaction occurs twice, or out of order");
+        Entry entry;
+        in(entry);
+        entry.deadline_us = entry.kept_deadline_us;
+        insert_begun(transaction, std::move(entry));
     }
 }
 

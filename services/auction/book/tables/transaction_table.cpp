@@ -63,7 +63,34 @@ void plant_late_commit(const TransactionTable::Entry& entry, Outcome& outcome) {
 
 }  // namespace
 
+TransactionTable::Entry TransactionTable::entry_of(const Ballot& ballot, std::uint64_t index) {
+    Entry entry;
+    entry.began_us = ballot.began_us;
+    entry.vote = {.index = index, .code = OutcomeCode::prepared, .auction_id = ballot.lot};
+    entry.deadline_us = entry.kept_deadline_us = ballot.deadline_us;
+    entry.details.creates = ballot.kind == Ballot::Kind::create;
+    entry.details.edits = ballot.kind == Ballot::Kind::edit;
+    entry.details.name = ballot.name;
+    entry.details.participants = ballot.participants;
+    return entry;
+}
+
+// During an upgrade, two leaders can answer the same vote_request in different ways. A transaction
+// then continues only in the way of its first entry.
 std::optional<Outcome> TransactionTable::first_outcome(const Command& command) const {
+    if (command.ballot) {
+        const Entry* const entry = find(command.ballot->transaction);
+        if (entry == nullptr || entry->is_begun()) return std::nullopt;
+        if (entry->prepare) return contradiction(entry->vote);
+        Outcome outcome = entry->decided;
+        plant_late_commit(*entry, outcome);
+        return outcome;
+    }
+    if (const auto* begin = std::get_if<BeginTransaction>(&command.action)) {
+        const Entry* const entry = find(begin->ballot.transaction);
+        if (entry == nullptr) return std::nullopt;
+        return entry->is_begun() ? entry->vote : contradiction(entry->vote);
+    }
     if (const auto* prepare = std::get_if<PrepareTransaction>(&command.action)) {
         return first_vote(command, prepare->transaction);
     }
@@ -80,6 +107,7 @@ std::optional<Outcome> TransactionTable::first_vote(const Command& command,
                                                     const std::string& transaction) const {
     const Entry* entry = find(transaction);
     if (entry == nullptr) return std::nullopt;
+    if (entry->is_begun()) return contradiction(entry->vote);
     if (entry->fingerprint == 0) return entry->decided;
     const bool is_same = entry->fingerprint == fingerprint_under(command.rules_version, command) ||
                          entry->fingerprint == fingerprint_under(1, command);
@@ -99,7 +127,7 @@ std::optional<Outcome> TransactionTable::first_decision(const std::string& trans
 }
 
 bool TransactionTable::full() const {
-    return prepared_.size() >= limits::max_prepared_transactions;
+    return begun_.size() + prepared_.size() >= limits::max_prepared_transactions;
 }
 
 const TransactionTable::Entry* TransactionTable::find(const std::string& transaction) const {
@@ -116,6 +144,17 @@ const std::string* TransactionTable::holds_key_of(const Command& command) const 
     if (keys_.empty() || mutated("key_is_free_until_commit")) return nullptr;
     const auto found = keys_.find(key_of(command));
     return found == keys_.end() ? nullptr : &found->second;
+}
+
+std::uint64_t TransactionTable::key_hash(const Command& command) {
+    const std::string key = key_of(command);
+    return key.empty() ? 0 : fnv1a(key);
+}
+
+bool TransactionTable::has_begun_with_key_of(const Ballot& ballot) const {
+    return ballot.key_hash != 0 && std::ranges::any_of(begun_, [&](const std::string& other) {
+               return other != ballot.transaction && entries_.at(other).key_hash == ballot.key_hash;
+           });
 }
 
 std::optional<std::int64_t> TransactionTable::next_deadline_us() const {
@@ -162,11 +201,46 @@ TransactionTable::Entry& TransactionTable::insert(const std::string& transaction
     const Entry& made = place->second;
     if (!made.details.participants.empty()) {
         listed_.emplace(made.vote.index, transaction);
-        if (made.state == State::committed && made.details.finished_us == 0) {
+        if (made.state != State::prepared && made.needs_finish() && made.details.finished_us == 0) {
             unfinished_.insert(made.vote.index);
         }
     }
     return place->second;
+}
+
+TransactionTable::Entry& TransactionTable::insert_begun(const std::string& transaction,
+                                                        Entry entry) {
+    begun_.insert(transaction);
+    deadlines_.emplace(entry.deadline_us, transaction);
+    return insert(transaction, std::move(entry));
+}
+
+void TransactionTable::begin(const Ballot& ballot, std::uint64_t index) {
+    Entry& entry = insert_begun(ballot.transaction, entry_of(ballot, index));
+    entry.has_added_participants = true;
+    entry.key_hash = ballot.key_hash;
+}
+
+void TransactionTable::record_commit(const Ballot& ballot, const Outcome& decided,
+                                     std::int64_t now_us) {
+    if (find(ballot.transaction) == nullptr) {
+        insert(ballot.transaction, entry_of(ballot, decided.index));
+    }
+    entries_.at(ballot.transaction).vote.auction_id = decided.auction_id;
+    commit(ballot.transaction, decided, now_us);
+}
+
+void TransactionTable::record_abort(const AbortTransaction& abort,
+                                    const std::optional<Outcome>& refusal, std::uint64_t index,
+                                    std::int64_t now_us) {
+    if (find(abort.transaction) == nullptr)
+        insert(abort.transaction, entry_of(*abort.ballot, index));
+    Outcome& vote = entries_.at(abort.transaction).vote;
+    if (refusal) {
+        vote.code = refusal->code;
+        vote.status = refusal->status;
+    }
+    this->abort(abort, {index, OutcomeCode::aborted, vote.auction_id}, now_us);
 }
 
 void TransactionTable::take(const Command& command, const Outcome& vote, std::int64_t now_us,
@@ -220,23 +294,29 @@ TransactionTable::Entry& TransactionTable::decide(const std::string& transaction
                                                   const Outcome& decided, std::int64_t now_us) {
     Entry& entry = entries_.at(transaction);
     assert(entry.state == State::prepared && state != State::prepared);
-    if (const auto* close = close_in(entry)) locked_.erase(close->auction_id);
-    creating_.erase(entry.vote.auction_id);
-    keys_.erase(key_of(*entry.prepare));
+    if (entry.prepare) {
+        if (const auto* close = close_in(entry)) locked_.erase(close->auction_id);
+        creating_.erase(entry.vote.auction_id);
+        keys_.erase(key_of(*entry.prepare));
+    }
+    begun_.erase(transaction);
     deadlines_.erase({entry.deadline_us, transaction});
     prepared_.erase(transaction);
     entry.state = state;
     entry.decided = decided;
     entry.decided_us = now_us;
     entry.prepare.reset();
+    entry.key_hash = 0;
+    const bool is_skipped = state == State::aborted && mutated("abort_is_sent_once");
+    if (entry.needs_finish() && !entry.details.participants.empty() && !is_skipped) {
+        unfinished_.insert(entry.vote.index);
+    }
     return entry;
 }
 
 void TransactionTable::commit(const std::string& transaction, const Outcome& decided,
                               std::int64_t now_us) {
-    const Entry& entry = decide(transaction, State::committed, decided, now_us);
-    if (!entry.details.participants.empty()) unfinished_.insert(entry.vote.index);
-    remember(transaction, entry);
+    remember(transaction, decide(transaction, State::committed, decided, now_us));
 }
 
 void TransactionTable::abort(const AbortTransaction& abort, const Outcome& decided,
@@ -274,8 +354,10 @@ void TransactionTable::forget_oldest(std::deque<std::string>& decided) {
 
 void TransactionTable::evict(std::int64_t now_us) {
     for (auto* decided : {&committed_, &aborted_}) {
-        while (!decided->empty() &&
-               entries_.at(decided->front()).decided_us + limits::transaction_keep_us <= now_us) {
+        while (!decided->empty()) {
+            const Entry& oldest = entries_.at(decided->front());
+            if (oldest.decided_us + limits::transaction_keep_us > now_us) break;
+            if (oldest.has_added_participants && oldest.details.finished_us == 0) break;
             forget_oldest(*decided);
         }
     }
