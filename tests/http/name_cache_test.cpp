@@ -76,6 +76,16 @@ TEST_CASE("the last good address stays in use while the name server fails or han
     CHECK(names.tried("a") == "10.0.0.1;");
 }
 
+TEST_CASE("a name is resolved before its first call, also if it appears later") {
+    CachedNames names;
+    names.cache.add("a");
+    names.scheduler.advance_ms(1'000);
+    names.publish("a", {"10.0.0.1"});
+    names.scheduler.advance_ms(61'000);
+    names.answers["a"] = {.error = "failure"};
+    CHECK(names.tried("a") == "10.0.0.1;");
+}
+
 TEST_CASE("a name that no longer exists keeps its address only while that answers") {
     CachedNames names;
     names.publish("a", {"10.0.0.1"});

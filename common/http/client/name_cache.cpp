@@ -15,6 +15,7 @@ namespace {
 constexpr std::int64_t address_lifetime_us = 5'000'000;
 // A caller waits this long for a lookup before it uses the last good addresses.
 constexpr std::int64_t lookup_patience_ms = 50;
+constexpr std::int64_t first_address_retry_ms = 60'000;
 constexpr std::size_t max_addresses_of_name = 8;  // further ones are not tried
 
 bool has_address(const NameCache::Addresses& all, const ResolvedAddress& address) {
@@ -56,6 +57,19 @@ NameCache::Name& NameCache::name_of(const std::string& host) {
     Name& name = names_[host];
     if (name.thread == nullptr) name.thread = make_thread_();
     return name;
+}
+
+void NameCache::add(const std::string& host) {
+    if (!names_.contains(host)) find_first_address(host);
+}
+
+void NameCache::find_first_address(const std::string& host) {
+    if (!name_of(host).addresses.empty()) return;
+    find(host, [this, host](const Addresses& found) {
+        if (!found.empty()) return;
+        scheduler_.call_after_ms(first_address_retry_ms,
+                                 lifetime_.guard([this, host] { find_first_address(host); }));
+    });
 }
 
 NameCache::Addresses NameCache::usable(const Name& name) const {

@@ -52,8 +52,9 @@ class NameCache {
     // can block for seconds, and must not delay connections to the others.
     NameCache(Scheduler& scheduler, MakeThread make_thread, LookUp look_up = look_up_name);
 
-    // Starts the thread of this name.
-    void add(const std::string& host) { name_of(host); }
+    // Looks the name up until it has an address. A follower may first call another one in an
+    // election, and the name server may fail by then.
+    void add(const std::string& host);
     // The addresses in the order in which to try them; none if the name must be looked up first.
     Addresses current(const std::string& host);
     // Looks the name up, and calls `found` later: with no address if none is known.
@@ -81,6 +82,7 @@ class NameCache {
     };
 
     Name& name_of(const std::string& host);
+    void find_first_address(const std::string& host);
     Addresses usable(const Name& name) const;
     void looked_up(const std::string& host, NameLookup lookup);
     void answer_waiting(Name& name);
