@@ -104,7 +104,7 @@ class Alarms(RaftTest):
             return len(self.mails.mails()) >= 2
 
         wait_for(mailed, 60, "the alarm")
-        self.assertIn("needs 2 of the 3 nodes", text_of(self.mails.mail_to(DESK, 2)))
+        self.assertIn("Too few machines answer", text_of(self.mails.mail_to(DESK, 2)))
 
     def test_mails_that_wait_for_a_mail_server_are_a_problem(self) -> None:
         gavel = self.platform(environment={"MAIL_URL": self.mails.url, "ACCESS": "accounts"})
