@@ -14,6 +14,7 @@ import { ReceiptReader } from './connection/receipt_reader.js';
 import { onReconnect } from './connection/reconnects.js';
 import { orNull } from './connection/requests.js';
 import { ScreenFocus } from './connection/screen_focus.js';
+import { onWithdrawn } from './connection/writes.js';
 import { element } from './parts/element.js';
 import { redrawNameParagraphs } from './parts/name_paragraph.js';
 import { hashOf } from './parts/router.js';
@@ -66,6 +67,11 @@ export class DeferredFeatures {
     new ReceiptReader(model, ({ auction_id: id, name }) => notices.show(
       'receipt', { id, name, href: hashOf(['mine', 'bids'], { auction: id }) },
       texts.receipts.denied));
+    // Its form may be closed by now.
+    onWithdrawn(({ path, href, title }) => {
+      const name = store.auction(/^api\/auctions\/(\d+)/.exec(path)?.[1])?.name ?? title;
+      notices.show('unsent', { id: path, name, href }, texts.errors.notDone);
+    });
     alertOfLiveLots(model, notices);
     new BillReminder(model);
     showRestoreBanner(sales);

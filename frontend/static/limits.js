@@ -7,6 +7,9 @@ export const LOST_ATTEMPTS = 2;
 export const UNAVAILABLE_ATTEMPTS = 4;
 export const REQUEST_RETRY_FIRST_MS = 300;
 export const REQUEST_RETRY_MAX_MS = 5_000;
+// A write is not repeated so long after its last attempt, for example after a phone has slept.
+export const REQUEST_STALE_MS = 20_000;
+export const WITHDRAW_RETRY_MS = 1_000; // doubles up to REQUEST_RETRY_MAX_MS
 export const UNANSWERED_KEPT = 100;
 export const REFRESH_RETRY_MS = 3_000;
 // The page says that it is loading only after this time, so that the message does not flash.
@@ -61,6 +64,19 @@ export const CREATED_KEPT = 500;
 // ---- The stream ------------------------------------------------------------------
 // A connection that has been silent for this long is replaced.
 export const STREAM_SILENCE_MS = 40_000;
+// After this silence the page tries to poll instead: while it waits for a snapshot, while the server
+// pings every 5 s, and while it pings every second.
+export const STREAM_HELD_FIRST_MS = 3_000;
+export const STREAM_HELD_MS = 7_000;
+export const STREAM_HELD_QUICK_MS = 2_000;
+export const UPDATES_POLL_MS = 2_000;
+export const UPDATES_QUICK_POLL_MS = 1_000;
+// A page that polls opens a stream for PROBE_MS in each PROBE_EVERY_MS. It returns to streams if
+// that delivers so many pings, each at least PROBE_SPACING_MS after the one before.
+export const PROBE_EVERY_MS = 15_000;
+export const PROBE_MS = 5_000;
+export const PROBE_PINGS = 3;
+export const PROBE_SPACING_MS = 250;
 export const STREAM_CHECK_MS = 1_000;
 // If neither data nor a check came for this long, the computer has slept.
 export const STREAM_SLEPT_MS = 20_000;

@@ -4,7 +4,7 @@
 import { chosenLanguage, LANGUAGES } from '../texts/language.js';
 import { orNull } from './requests.js';
 import { updateIdentity } from './session.js';
-import { write } from './writes.js';
+import { tryWrite } from './writes.js';
 
 /** @param {import('../state/identity.js').Identity} identity */
 export function followChosenLanguage(identity) {
@@ -16,7 +16,7 @@ export function followChosenLanguage(identity) {
     if (!account?.number || account.number === sentFor || account.language === language
       || !Object.hasOwn(LANGUAGES, language)) return;
     sentFor = account.number;
-    const written = await orNull(write('PATCH', `api/accounts/${account.number}`, { language }));
+    const written = await orNull(tryWrite('PATCH', `api/accounts/${account.number}`, { language }));
     if (written !== null) await updateIdentity(identity);
   };
   identity.listen(send);

@@ -3,7 +3,7 @@
 
 import { AUCTIONS_PER_PAGE } from '../limits.js';
 import { orNull, read } from './requests.js';
-import { onWritten } from './writes.js';
+import { onWritten, readAccountWith } from './writes.js';
 
 /** @typedef {import('./writes.js').Written} Written */
 
@@ -17,6 +17,7 @@ const CONFLICTS = [409, 412];
  * @param {Model} model
  */
 export function followWrites(model) {
+  readAccountWith(() => model.identity.account?.number ?? 0);
   onWritten(async (written) => {
     const { ok, status } = written.response;
     if (!ok && !CONFLICTS.includes(status)) return;

@@ -4,7 +4,7 @@
 import { loadText, saveText } from '../state/storage.js';
 import { language } from '../texts/texts.js';
 import { read } from './requests.js';
-import { write } from './writes.js';
+import { tryWrite } from './writes.js';
 
 // Storage key of the account and the server's public key for which the browser has subscribed.
 const SUBSCRIBED = 'gavel.push';
@@ -73,7 +73,7 @@ export class PushMessages {
       const subscription = await pushManager.subscribe(
         { userVisibleOnly: true, applicationServerKey: key });
       const { endpoint, keys } = subscription.toJSON();
-      await write('PUT', 'api/me/push', { endpoint, keys, language });
+      await tryWrite('PUT', 'api/me/push', { endpoint, keys, language });
     }
     this.#account = account;
   }

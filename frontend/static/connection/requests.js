@@ -2,14 +2,14 @@
 // message in the user's language. Paths are relative to the page's folder, as in 'api/auctions',
 // since a reverse proxy may serve it in any folder.
 
-import { POLL_TIMEOUT_MS } from '../limits.js';
+import { POLL_TIMEOUT_MS, REQUEST_TIMEOUT_MS } from '../limits.js';
 import { refusalText } from '../texts/refusals.js';
 import { texts } from '../texts/texts.js';
 import { localSeconds, serverClock } from './server_clock.js';
 
 export class RequestError extends Error {
   // status: that of the answer, or 0 if there was none. code: the server's name for the error, or
-  // ''. answer: its JSON, or null.
+  // ''. answer: its JSON, or null. Writes have two more codes, see writes.js.
   constructor(message, status = 0, code = '', answer = null) {
     super(message);
     this.status = status;
@@ -71,6 +71,25 @@ export async function request(path, options) {
   const response = await fetch(path, { cache: 'no-store', ...options });
   serverClock.observeAnswer(response.headers, sentAt);
   return response;
+}
+
+const NO_CONTENT = 204;
+
+// Sends a write once, and returns { response, answer }. Returns null if there is no answer, or a
+// success whose body breaks off or is not JSON.
+export async function send(method, path, body, headers = {}) {
+  try {
+    const response = await request(path, {
+      method,
+      headers: { 'Content-Type': 'application/json', Prefer: 'return=minimal', ...headers },
+      body,
+      signal: timeoutSignal(REQUEST_TIMEOUT_MS),
+    });
+    const answer = response.status === NO_CONTENT ? {} : await jsonOf(response);
+    return response.ok && answer === null ? null : { response, answer };
+  } catch {
+    return null;
+  }
 }
 
 // Aborts after this time, or together with `other`. Safari has AbortSignal.timeout() only from

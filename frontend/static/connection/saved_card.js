@@ -2,15 +2,18 @@
 // she pays.
 
 import { CARD_CHECK_PAUSE_MS, CARD_CHECKS } from '../limits.js';
+import { texts } from '../texts/texts.js';
 import { itemsPath } from './items.js';
-import { isRefusal, orNull } from './requests.js';
+import { isRefusal, orNull, reworded } from './requests.js';
 import { updateIdentity } from './session.js';
-import { pause, salePath, write } from './writes.js';
+import { pause, salePath, tryWrite, write } from './writes.js';
 
 /** @typedef {Model['identity']} Identity */
 
 /**
- * Sends a request for one of the provider's pages, and resolves with the answer.
+ * Sends a request for one of the provider's pages, and resolves with the answer. The page is not
+ * awaited for long, since a guest who has given up must not be taken there later. Nobody can pay
+ * without its address, so every failure means the same to her.
  * @template {{url?: string}} Answer
  * @param {string} path
  * @param {object} fields
@@ -19,14 +22,17 @@ import { pause, salePath, write } from './writes.js';
  * @returns {Promise<Answer>}
  */
 export async function askForCardPage(path, fields, hash, onRetry) {
+  onRetry(texts.card.opening);
   /** @type {() => Promise<{answer: Answer}>} */
-  const ask = () => write('POST', path, { ...fields, return_to: `/${hash}` }, onRetry);
+  const ask = () => tryWrite('POST', path, { ...fields, return_to: `/${hash}` },
+    () => onRetry(texts.card.stillOpening));
+  const notOpened = texts.card.notOpened;
   const { answer } = await ask().catch((/** @type {unknown} */ error) => {
     // The idempotency key belonged to an earlier, unanswered request whose checkout has ended. The
     // second request uses a new key.
     if (isRefusal(error, 'checkout_ended')) return ask();
     throw error;
-  });
+  }).catch(reworded({ checkout_ended: notOpened, not_done: notOpened, result_unknown: notOpened }));
   return answer;
 }
 

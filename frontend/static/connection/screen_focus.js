@@ -95,6 +95,7 @@ export class ScreenFocus {
     const sale = sales.current;
     const screen = this.#screen();
     if (screen === null || sale === null || sale.lot_count < FOCUS_FROM_LOTS) return null;
+    if (stream.isPolling) return null;
     if (stream.index === null || !store.loaded || !backlog?.has(sale.id)) return null;
     // A narrow stream carries the notices for only one bidder name.
     if (identity.isAtDesk || identity.account?.merged.length) return null;

@@ -197,10 +197,11 @@ export function removeLot(saleId, id, onRetry) {
 /**
  * @param {string} id
  * @param {Api.LiveAct} act
+ * @param {OnRetry} [onRetry]
  */
-export async function sendLiveAct(id, act) {
+export async function sendLiveAct(id, act, onRetry = () => {}) {
   /** @type {Api.OneAuction} */
-  const { auction } = await send('POST', `${auctionPath(id)}/live`, act, () => {});
+  const { auction } = await send('POST', `${auctionPath(id)}/live`, act, onRetry);
   return auction;
 }
 

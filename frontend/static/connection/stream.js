@@ -1,14 +1,17 @@
 // The connection for live updates. It replaces its EventSource after network errors, server
 // restarts and sleep, and delivers each event once. Tabs share a connection (SharedStream).
+// While the network holds the stream back, it polls the same events (PolledSource).
 
 import {
-  FOCUS_RESUMED_MS, STREAM_CHECK_MS, STREAM_INVALID_MAX, STREAM_REFUSED_MS, STREAM_RETRY_FIRST_MS,
-  STREAM_RETRY_MAX_MS, STREAM_SILENCE_MS, STREAM_SLEPT_MS,
+  FOCUS_RESUMED_MS, STREAM_CHECK_MS, STREAM_HELD_FIRST_MS, STREAM_HELD_MS, STREAM_HELD_QUICK_MS,
+  STREAM_INVALID_MAX, STREAM_REFUSED_MS, STREAM_RETRY_FIRST_MS, STREAM_RETRY_MAX_MS,
+  STREAM_SILENCE_MS, STREAM_SLEPT_MS,
 } from '../limits.js';
 import { isAfter, parseEventId } from '../state/auction.js';
 import {
   FIRST_SALE, STREAM_TYPES, streamName, streamPath, takeEarlyStream,
 } from './early_requests.js';
+import { pollEvents, PolledSource, StreamProbe } from './polled_source.js';
 import { announceReconnect } from './reconnects.js';
 import { localSeconds } from './server_clock.js';
 import { SharedStream } from './shared_stream.js';
@@ -34,6 +37,10 @@ export class UpdateStream {
   #isQuick = false;
   #narrow = null; // see narrow()
   #source = null; // null while another tab has the stream
+  #isPolling = false;
+  #probe = new StreamProbe(() => this.#setPolling(false));
+  #trial = null; // an AbortController for the poll that competes with a silent stream
+  #silentSince = 0; // failed connections do not end the silence
   #position = new EventPosition();
   #lastEventId = '';
   #lastReceivedAt = 0;
@@ -62,6 +69,8 @@ export class UpdateStream {
   // The sale whose lots the stream has, or null for all lots.
   get saleId() { return this.#saleId; }
   get isNarrow() { return this.#narrow !== null; }
+  // A narrow stream cannot be polled.
+  get isPolling() { return this.#isPolling; }
   // The page has had all events up to this index of the log. null while it waits for a snapshot.
   get index() { return parseEventId(this.#lastEventId)?.index ?? null; }
 
@@ -126,6 +135,7 @@ export class UpdateStream {
     clearTimeout(this.#retryTimer);
     this.#retryTimer = null;
     clearTimeout(this.#openTimer);
+    this.#probe.stop();
     this.#source?.close();
     this.#source = null;
   }
@@ -145,6 +155,11 @@ export class UpdateStream {
     this.#close();
     this.#lastReceivedAt = Date.now();
     this.#connectedAt = localSeconds();
+    if (this.#failures === 0) this.#silentSince = Date.now();
+    if (this.#isPolling) {
+      this.#follow(new PolledSource(this.#saleId, this.#isQuick, this.#lastEventId));
+      return;
+    }
 
     // A new EventSource does not send Last-Event-ID, so the id is in the query.
     const { path = streamPath(this.#saleId, this.#isQuick), lastId = this.#lastEventId } = (
@@ -156,6 +171,7 @@ export class UpdateStream {
   // Continues with the stream that early_requests.js opened.
   #adoptEarlyStream({ source, openedAt, events, lock }) {
     this.#lastReceivedAt = openedAt;
+    this.#silentSince = openedAt;
     this.#connectedAt = openedAt / 1000;
     this.#follow(source);
     for (const event of events) this.#dispatch(event);
@@ -238,6 +254,8 @@ export class UpdateStream {
   // Data proves that the stream works, even if the browser says "offline".
   #noteData() {
     this.#lastReceivedAt = Date.now();
+    this.#silentSince = Date.now();
+    this.#trial?.abort();
     if (this.#state !== 'live' && this.#lastEventId !== '') this.#succeed();
   }
 
@@ -273,6 +291,7 @@ export class UpdateStream {
   #succeed(hasSnapshot = false) {
     const before = this.#state;
     this.#failures = 0;
+    this.#silentSince = Date.now();
     this.#setState('live');
     if (before === 'connecting' || (before === 'live' && !hasSnapshot)) return;
     announceReconnect(hasSnapshot);
@@ -297,7 +316,9 @@ export class UpdateStream {
     this.#lastChecked = now;
     const mayBeCancelled = this.#mayBeCancelled;
     this.#mayBeCancelled = false;
-    if (this.#source === null || this.#retryTimer !== null) return;
+    if (this.#source === null) return;
+    if (!slept) this.#checkPolling();
+    if (this.#retryTimer !== null) return;
     if (!this.#isOpen) {
       this.#showLoss();
       this.#connect();
@@ -306,6 +327,33 @@ export class UpdateStream {
     } else if (mayBeCancelled) {
       this.#connect();
     }
+  }
+
+  #checkPolling() {
+    if (this.#isPolling) {
+      this.#source.pollIfDue();
+      this.#probe.check();
+      return;
+    }
+    const usual = this.#isQuick && !this.isNarrow ? STREAM_HELD_QUICK_MS : STREAM_HELD_MS;
+    const patience = this.#lastEventId === '' ? STREAM_HELD_FIRST_MS : usual;
+    if (this.#trial === null && Date.now() - this.#silentSince > patience) this.#tryPolling();
+  }
+
+  // The stream stays open during the first poll, because the network may only be slow or down.
+  async #tryPolling() {
+    this.#trial = new AbortController();
+    const { signal } = this.#trial;
+    const events = await pollEvents(this.#saleId, this.isNarrow ? '' : this.#lastEventId, signal);
+    this.#trial = null;
+    if (events === null) this.#silentSince = Date.now();
+    else if (!signal.aborted && this.#source !== null) this.#setPolling(true);
+  }
+
+  #setPolling(isPolling) {
+    this.#isPolling = isPolling;
+    if (this.isNarrow) this.#followWhole();
+    else this.#connect();
   }
 
   #showLoss() {

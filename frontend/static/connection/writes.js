@@ -1,16 +1,21 @@
-// Requests that change data. Each returns the server's answer or throws a RequestError. A request
-// is repeated with the same idempotency key until it is answered, so it takes effect once.
+// Requests that change data. write() follows each to its result, however long the server stays
+// away. It returns the server's answer, or throws a RequestError with the server's refusal or with
+// one of these codes:
+//
+//   not_done        The write has had no effect, and will have none.
+//   result_unknown  The server cannot tell. If the user sends it again, it takes effect only once.
 
 import {
-  LOST_ATTEMPTS, REQUEST_RETRY_FIRST_MS, REQUEST_RETRY_MAX_MS, REQUEST_TIMEOUT_MS, UNANSWERED_KEPT,
+  LOST_ATTEMPTS, REQUEST_RETRY_FIRST_MS, REQUEST_RETRY_MAX_MS, REQUEST_STALE_MS, UNANSWERED_KEPT,
   UNAVAILABLE_ATTEMPTS,
 } from '../limits.js';
 import { toHex } from '../format/text.js';
 import { keepReceipt } from '../state/receipts.js';
 import { refusalText } from '../texts/refusals.js';
 import { texts } from '../texts/texts.js';
+import { canWithdraw, withdraw } from './lost_writes.js';
 import {
-  errorOf, isFailure, jsonOf, reasonIn, request, RequestError, tagOf, timeoutSignal,
+  errorOf, isFailure, isRefusal, reasonIn, RequestError, send, tagOf,
 } from './requests.js';
 
 // key: an idempotency key, if the caller may repeat the request later.
@@ -105,19 +110,76 @@ export function onBidPlaced(listener) {
   bidPlaced = listener;
 }
 
-// fields: null for a request without a body. Returns { answer, receipt, tag, salt }. The receipt
-// and the tag may be null, and the salt undefined.
+// Called with the path of each write that the page has withdrawn, and the page's address and title
+// at the time of the write.
+let withdrawn = () => {};
+
+export function onWithdrawn(listener) {
+  withdrawn = listener;
+}
+
+// Returns the number of the user's account, or 0.
+let currentAccount = () => undefined;
+
+export function readAccountWith(reader) {
+  currentAccount = reader;
+}
+
+// fields: null for a request without a body. onRetry(words) is called while the server does not
+// answer. ownKey: the caller repeats the write by itself, so it is not withdrawn. Returns
+// { answer, receipt, tag, salt }. The receipt and the tag may be null, and the salt undefined.
 export async function write(method, path, fields, onRetry = () => {}, ownKey = null, headers = {}) {
+  const sent = writeOf(method, path, fields, ownKey, headers);
+  const origin = { path, href: location.href, title: document.title };
+  const result = await attempt(sent, onRetry).catch((error) => {
+    if (isRefusal(error, 'result_unknown') && ownKey === null && canWithdraw(path)) return null;
+    throw error;
+  });
+  if (result !== null) return result;
+
+  for (let round = 0; round < UNAVAILABLE_ATTEMPTS; round += 1) {
+    onRetry(texts.errors.checking);
+    const { body, key, account } = sent;
+    const state = await withdraw({ method, path, body, key, account });
+    if (state === 'unknown') break;
+    if (state === 'withdrawn') {
+      unansweredKeys.delete(sent.name);
+      withdrawn(origin);
+      throw new RequestError(texts.errors.notDone, 0, 'not_done');
+    }
+    // The server has the write, so a repetition only fetches its response.
+    try {
+      return await attempt({ ...sent, isNew: false }, () => {});
+    } catch (error) {
+      if (!isRefusal(error, 'result_unknown')) throw error;
+    }
+  }
+  throw unknownResult(texts.errors.unanswered);
+}
+
+// Like write(), but gives up with `result_unknown` after a few attempts. For a write whose late
+// result is of no use, and for one that the user has not asked for.
+export function tryWrite(method, path, fields, onRetry = () => {}) {
+  return attempt(writeOf(method, path, fields, null, {}), onRetry);
+}
+
+function writeOf(method, path, fields, ownKey, headers) {
   const body = fields === null ? null : JSON.stringify(fields);
   const name = `${method} ${path}\n${body}`;
+  const isNew = !unansweredKeys.has(name);
   const key = ownKey ?? unansweredKeys.get(name) ?? newIdempotencyKey();
   rememberUnanswered(name, key);
+  return {
+    method, path, body, name, key, isNew, account: currentAccount(),
+    headers: { ...headers, 'Idempotency-Key': key },
+  };
+}
 
-  const { response, answer } = await sendUntilAnswered(
-    method, path, body, { ...headers, 'Idempotency-Key': key }, onRetry);
-  // A proxy's refusal says nothing about an earlier attempt, so the key is kept.
-  if (answer === null) throw errorOf(response, null);
+async function attempt(sent, onRetry) {
+  const { method, path, name } = sent;
+  const { response, answer } = await sendUntilAnswered(sent, onRetry);
   unansweredKeys.delete(name);
+  if (answer === null) throw errorOf(response, null);
   await written({ method, path, response, answer });
   if (response.ok || Array.isArray(answer.results)) {
     return {
@@ -129,10 +191,10 @@ export async function write(method, path, fields, onRetry = () => {}, ownKey = n
   throw errorOf(response, answer);
 }
 
-const NO_CONTENT = 204;
 const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
 const TOO_OFTEN = 429;
+const UNAVAILABLE = 503;
 
 // The key must be unique, not secret.
 export function newIdempotencyKey() {
@@ -149,45 +211,38 @@ function rememberUnanswered(name, key) {
 }
 
 // Returns { response, answer }. onRetry(message) is called before each further attempt.
-async function sendUntilAnswered(method, path, body, headers, onRetry) {
+async function sendUntilAnswered({ method, path, body, headers, isNew }, onRetry) {
   let delay = REQUEST_RETRY_FIRST_MS;
   let lost = 0;
-  for (let attempt = 1; ; attempt += 1) {
+  let mayHaveEffect = !isNew;
+  for (let count = 1; ; count += 1) {
+    const sentAt = Date.now();
     const reply = await send(method, path, body, headers);
     const response = reply?.response;
-    // A rate limit that stops a repetition does not tell what became of the lost attempt.
-    const isPutOff = lost > 0 && response?.status === TOO_OFTEN;
+    // Neither a rate limit nor a proxy that stops a repetition tells what became of a lost attempt.
+    const isPutOff = mayHaveEffect && (response?.status === TOO_OFTEN || reply?.answer === null);
     if (reply !== null && !isFailure(response.status) && !isPutOff) return reply;
     // An upgrade takes longer than all attempts.
-    if (attempt === 1 && response?.headers.get('Gavel-Error') === 'not_upgraded') return reply;
+    if (count === 1 && response?.headers.get('Gavel-Error') === 'not_upgraded') return reply;
 
     if (reply === null) lost += 1;
-    if (lost === LOST_ATTEMPTS || attempt === UNAVAILABLE_ATTEMPTS) {
-      const cause = lost > 0 ? texts.errors.unanswered : texts.errors.unavailable;
-      throw new RequestError(`${cause} ${texts.errors.unknownResult}`);
-    }
-    onRetry(texts.errors.retrying);
     const asked = Number(response?.headers.get('Retry-After')) * 1_000 || 0;
+    // With these two headers, the server says that it has changed nothing.
+    mayHaveEffect ||= response?.status !== UNAVAILABLE || asked === 0
+      || !response.headers.has('Gavel-Error');
+    if (lost === LOST_ATTEMPTS || count === UNAVAILABLE_ATTEMPTS) break;
+    onRetry(texts.errors.retrying);
     const wait = Math.max(delay * (0.5 + Math.random()), asked);
     await pause(Math.min(wait, REQUEST_RETRY_MAX_MS));
+    if (Date.now() - sentAt > REQUEST_STALE_MS) break;
     delay *= 2;
   }
+  if (!mayHaveEffect) throw new RequestError(texts.errors.notDone, 0, 'not_done');
+  throw unknownResult(lost > 0 ? texts.errors.unanswered : texts.errors.unavailable);
 }
 
-// Returns null if there is no answer, or a success whose body breaks off or is not JSON.
-async function send(method, path, body, headers) {
-  try {
-    const response = await request(path, {
-      method,
-      headers: { 'Content-Type': 'application/json', Prefer: 'return=minimal', ...headers },
-      body,
-      signal: timeoutSignal(REQUEST_TIMEOUT_MS),
-    });
-    const answer = response.status === NO_CONTENT ? {} : await jsonOf(response);
-    return response.ok && answer === null ? null : { response, answer };
-  } catch {
-    return null;
-  }
+function unknownResult(cause) {
+  return new RequestError(`${cause} ${texts.errors.unknownResult}`, 0, 'result_unknown');
 }
 
 export function pause(milliseconds) {

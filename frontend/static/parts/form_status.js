@@ -2,7 +2,7 @@
 // complete. If the server names the field that it refuses, the reason is shown at that field.
 
 import { onceReconnected } from '../connection/reconnects.js';
-import { assertRequestError } from '../connection/requests.js';
+import { assertRequestError, isRefusal } from '../connection/requests.js';
 import { texts } from '../texts/texts.js';
 import { element, setText } from './element.js';
 import { fieldSentAs } from './field.js';
@@ -32,7 +32,7 @@ export class FormStatus {
     this.#form.setAttribute('aria-busy', 'true');
     this.show(texts.shell.sending, 'waiting');
     try {
-      this.show(onAnswer(await request(() => this.show(texts.errors.retrying, 'waiting'))), 'done');
+      this.show(onAnswer(await request(showingRetries(this.#line))), 'done');
     } catch (error) {
       assertRequestError(error);
       this.showError(error);
@@ -65,11 +65,16 @@ export function showStatus(line, words, outcome) {
   setText(line, words);
 }
 
+// Returns an onRetry() that writes to a statusLine().
+export function showingRetries(line) {
+  return (words = texts.errors.retrying) => showStatus(line, words, 'waiting');
+}
+
 // Runs request(onRetry), and shows its progress and its failure in a line without a form.
 export async function followRequest(line, request, busyWords = texts.shell.sending) {
   showStatus(line, busyWords, 'waiting');
   try {
-    await request(() => showStatus(line, texts.errors.retrying, 'waiting'));
+    await request(showingRetries(line));
     showStatus(line, '', 'none');
   } catch (error) {
     assertRequestError(error);
@@ -77,11 +82,12 @@ export async function followRequest(line, request, busyWords = texts.shell.sendi
   }
 }
 
-// The message of a lost connection disappears when the connection is back.
+// The message of a lost connection disappears when the connection is back. The result of a write
+// stays.
 export function showError(line, error) {
   const words = error.message;
   showStatus(line, words, 'refused');
-  if (!error.isTemporary) return;
+  if (!error.isTemporary || isRefusal(error, 'not_done', 'result_unknown')) return;
   onceReconnected(() => {
     if (line.textContent === words) showStatus(line, '', 'none');
   });

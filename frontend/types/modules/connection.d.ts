@@ -1,7 +1,7 @@
 // The modules of static/connection that have no JSDoc, as far as checked files use them.
 
 /** Called before a request is sent again. */
-type OnRetry = () => void;
+type OnRetry = (words?: string) => void;
 
 declare module '*/backlog.js' {
   class Backlog {
@@ -45,10 +45,11 @@ declare module '*/reads.js' {
 }
 
 declare module '*/requests.js' {
+  type Code = Api.ErrorCode | 'not_done' | 'result_unknown';
   class RequestError extends Error {
-    constructor(message: string, status?: number, code?: Api.ErrorCode | '', answer?: unknown);
+    constructor(message: string, status?: number, code?: Code | '', answer?: unknown);
     status: number;
-    code: Api.ErrorCode | '';
+    code: Code | '';
     answer: unknown;
     param: string;
     readonly isTemporary: boolean;
@@ -56,8 +57,8 @@ declare module '*/requests.js' {
   }
   function assertRequestError(error: unknown): asserts error is RequestError;
   function orNull<Result>(reading: Promise<Result>): Promise<Result | null>;
-  function isRefusal(error: unknown, ...kinds: (Api.ErrorCode | number)[]): error is RequestError;
-  function reworded(messages: Partial<Record<Api.ErrorCode, string>>): (error: unknown) => never;
+  function isRefusal(error: unknown, ...kinds: (Code | number)[]): error is RequestError;
+  function reworded(messages: Partial<Record<Code, string>>): (error: unknown) => never;
   function unexpectedAnswer(): RequestError;
   type ReadOptions = { timeoutMs?: number; signal?: AbortSignal };
   /** The answer is `unknown` until the variable that takes it names its schema. */
@@ -65,7 +66,10 @@ declare module '*/requests.js' {
   function readTagged<Answer = unknown>(path: string, options?: ReadOptions):
     Promise<{ answer: Answer; tag: string | null }>;
   function request(path: string, options: RequestInit): Promise<Response>;
-  function timeoutSignal(milliseconds: number): AbortSignal;
+  function send<Answer = unknown>(method: string, path: string, body: string | null):
+    Promise<{ response: Response; answer: Answer | null } | null>;
+  function isFailure(status: number): boolean;
+  function timeoutSignal(milliseconds: number, other?: AbortSignal): AbortSignal;
   function jsonOf<Answer = unknown>(response: Response): Promise<Answer | null>;
   function errorOf(response: Response, answer: unknown): RequestError;
   function reasonIn(answer: unknown): string | null;
@@ -93,6 +97,7 @@ declare module '*/stream.js' {
     readonly lastReceivedAt: number;
     follow(saleId: string | null, isQuick?: boolean): void;
     readonly isNarrow: boolean;
+    readonly isPolling: boolean;
     readonly index: bigint | null;
     narrow(path: string, receive: (type: string, data: object) => void): void;
     widen(): void;
@@ -103,8 +108,13 @@ declare module '*/stream.js' {
 declare module '*/writes.js' {
   type Method = 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   function write<Answer = unknown>(method: Method, path: string, fields: object | null,
-    onRetry?: () => void, ownKey?: string | null, headers?: { 'If-Match'?: string },
+    onRetry?: OnRetry, ownKey?: string | null, headers?: { 'If-Match'?: string },
   ): Promise<{ answer: Answer; receipt: string | null; tag: string | null }>;
+  function tryWrite<Answer = unknown>(method: Method, path: string, fields: object | null,
+    onRetry?: OnRetry): Promise<{ answer: Answer }>;
+  function onWithdrawn(listener: (origin: { path: string; href: string; title: string }) => void):
+    void;
+  function readAccountWith(reader: () => number): void;
   function createAuction(fields: Api.NewAuction, onRetry: () => void): Promise<Api.OneAuction>;
   function onBidPlaced(listener: (isSecret: boolean) => void): void;
   function pause(milliseconds: number): Promise<void>;

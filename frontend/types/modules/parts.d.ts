@@ -60,6 +60,7 @@ declare module '*/form_status.js' {
     showError(error: RequestError): void;
   }
   function statusLine(): HTMLElement;
+  function showingRetries(line: HTMLElement): OnRetry;
   function showStatus(line: HTMLElement, words: string, outcome: Outcome): void;
   function showError(line: HTMLElement, error: RequestError): void;
 }

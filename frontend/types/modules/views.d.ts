@@ -74,7 +74,7 @@ declare module '*/send_bid.js' {
   function sendBid(auctionId: string, bid: Api.NewBid, identity: Model['identity'],
     current: () => Lot, onRetry: OnRetry, check?: () => Promise<void>,
   ): Promise<{
-    accepted: boolean; isTooLow?: boolean; isTemporary: boolean;
+    accepted: boolean; isTooLow?: boolean;
     resultFor(lot: Lot): { words: string; outcome: string };
   }>;
 }

@@ -222,9 +222,6 @@ scenario('a bid without an answer is sent again with the same key and counts onc
     await expectText(dashboard.standing, 'Outbid: bob leads at $10.');
     lost = 2;
     await dashboard.typeBid('12');
-    await eventually(() => assert.equal(keys.length, 4));
-    await expectText(dashboard.bidStatus, /^(The connection was lost twice|The server does not answer)/);
-    await dashboard.typeBid('12');
     await eventually(() => assert.equal(keys.length, 5));
     await expectText(dashboard.bidStatus, 'Accepted. You lead at $12.');
     assert.equal(new Set(keys.slice(2)).size, 1);

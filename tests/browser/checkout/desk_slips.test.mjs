@@ -57,13 +57,9 @@ async function atCheckout(room, role = 'clerk', page = 'checkout') {
   });
 }
 
-// The server gets these requests, but the page gets no answers.
+// The server gets the next write and its repetition, but the page gets no answers.
 function loseAnswers({ page }, url) {
-  return page.route(url, async (route) => {
-    if (route.request().method() !== 'POST') return route.fallback();
-    await route.fetch();
-    return route.abort();
-  });
+  return page.route(url, (route) => route.fetch().then(() => route.abort()), { times: 2 });
 }
 
 async function atPaddleRaise(room) {
@@ -126,15 +122,9 @@ scenario('a rounded amount is one donation and one payment', async (room, { chec
   await desk.handOver('71', 'Ann', 100);
   await desk.inspect('round-up');
   await desk.confirm(donate);
-  await desk.part(`${STATUS}[data-outcome="refused"]`).waitFor();
-  await desk.page.unrouteAll();
-  const whole = { lines: ['charge 92.1', 'donation 7.9'], payments: [100] };
-  assert.deepEqual(await billOf(room, ann), { ...whole, documents: 0 });
-
-  await desk.press(checkout.take({ amount: room.money(100) }));
-  await desk.confirm(donate);
   await desk.page.locator('.papers').waitFor({ state: 'attached' });
-  assert.deepEqual(await billOf(room, ann), { ...whole, documents: 1 });
+  assert.deepEqual(await billOf(room, ann),
+    { lines: ['charge 92.1', 'donation 7.9'], payments: [100], documents: 1 });
 }, 'de-DE');
 
 scenario('two presses settle a bill, and only a buyer at the desk collects', async (room, texts) => {
@@ -212,11 +202,6 @@ scenario('one payment settles two bills, each once', async (room, { checkout }) 
   await desk.shows('dialog :focus', 'Cancel');
   await desk.inspect('two-bills');
   await loseAnswers(desk, '**/payments');
-  await desk.press('Take €150.00 in cash', desk.dialog);
-  await desk.part('dialog [data-outcome="refused"]').waitFor();
-  await desk.page.unrouteAll();
-  assert.deepEqual([(await billOf(room, ann)).payments, (await billOf(room, bob)).payments],
-    [[60], [90]]);
   await desk.confirm('Take €150.00 in cash');
   await desk.shows(STATUS, '€60.00 taken from Ann', '€90.00 taken from Bob');
   await expectCount(desk.page.locator('.papers .letter'), 2);

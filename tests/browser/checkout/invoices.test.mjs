@@ -355,12 +355,8 @@ scenario('a credit note, refund and payout leave a report without open balances'
   await expectPrinted(dashboard,
     /Credit note 2 .* Total -€41\.33 .* Refunded .* Balance €0\.00 Key for [^:]+: [\da-f ]+$/);
   await find(dashboard, '=bob');
-  // The answer is lost twice, and the clerk presses again.
+  // The answer is lost twice.
   await page.route('**/payments', (route) => route.fetch().then(() => route.abort()), { times: 2 });
-  const lost = page.waitForEvent('requestfailed', (request) => request.method() === 'POST');
-  await press(page, 'Take €91.00 in cash');
-  await lost;
-  await expectCount(page.locator('.party-panel[aria-busy="true"]'), 0);
   await press(page, 'Take €91.00 in cash');
   await expectPrinted(dashboard,
     /Invoice 3 .* Tax of 7% on €100\.00 €7\.00 .* Balance €0\.00 Key for [^:]+: [\da-f ]+$/);

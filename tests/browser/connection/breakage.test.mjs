@@ -5,12 +5,12 @@ import { test } from 'node:test';
 
 import { eventually, expectCount, expectText, SLOWNESS } from '../harness/expect.mjs';
 import {
-  happened, leanAuction, replayed, scenarios, STREAM, streamEvent,
+  happened, leanAuction, POLL, replayed, scenarios, STREAM, streamEvent,
 } from '../harness/scenarios.mjs';
 import { GavelProcess } from '../servers/gavel_process.mjs';
 import { SwitchingProxy } from '../servers/switching_proxy.mjs';
 
-const LOST = /^The server does not answer\. Try again later/;
+const LOST = /^The server does not answer, so the result is not known yet/;
 const { scenario, server } = scenarios();
 const behindProxy = { launch: () => SwitchingProxy.to(server().dashboardUrl) };
 
@@ -24,7 +24,7 @@ const behindProxy = { launch: () => SwitchingProxy.to(server().dashboardUrl) };
     await expectText(dashboard.connection, 'Live');
   }, {
     live: false,
-    beforeLoad: (page) => page.route(STREAM, async (route) => {
+    beforeLoad: (page) => page.route(/\/api\/updates/, async (route) => {
       await held;
       await route.continue();
     }),
@@ -51,6 +51,7 @@ const behindProxy = { launch: () => SwitchingProxy.to(server().dashboardUrl) };
 }
 
 scenario('a silent stream is replaced and resumed', async (dashboard, gavel) => {
+  await dashboard.page.route(POLL, (route) => route.abort());
   const again = dashboard.page.waitForRequest(STREAM);
   await dashboard.page.clock.runFor(42_000); // with all timers, so that the page does not “sleep”
   const resumed = new URL((await again).url());
@@ -141,7 +142,7 @@ for (const signal of ['SIGTERM', 'SIGKILL']) {
   }, { launch: () => GavelProcess.launch() });
 }
 
-scenario('after a restart all bids are listed and messages about the connection disappear',
+scenario('after a restart all bids are listed and a bid during it is not placed',
   async (dashboard, own) => {
     const { id } = await own.createAuction({ name: 'Behind', starting_bid: 1, increments: 1 });
     const other = await own.createAuction({ name: 'Opened too late', starting_bid: 1 });
@@ -165,7 +166,7 @@ scenario('after a restart all bids are listed and messages about the connection 
     await own.start();
     await expectText(dashboard.connection, 'Live', 20_000 * SLOWNESS);
     await expectCount(dashboard.bids, 2);
-    await expectText(dashboard.bidStatus, '');
+    await expectText(dashboard.bidStatus, /^Your bid of \$5 was not placed/);
   }, { launch: () => GavelProcess.launch() });
 
 // The address of a view, and rows that it requests from the server.
@@ -394,7 +395,7 @@ scenario('an HTML answer gives an error message', async (dashboard, gavel) => {
   await dashboard.page.route('**/bid', (route) => route.fulfill(html));
   const card = dashboard.card('Proxied');
   await dashboard.bid(card, 'al', '5');
-  await expectText(dashboard.bidStatus, /The result of this attempt is not known\.$/);
+  await expectText(dashboard.bidStatus, /^Your bid of \$5 was not placed/);
   await dashboard.page.route('**/api/history*', (route) => route.fulfill(html));
   await dashboard.go('#/history');
   await expectText(dashboard.page.locator('#stale-words'),

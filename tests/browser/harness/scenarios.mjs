@@ -10,6 +10,8 @@ import { DashboardPage, launchBrowser } from './dashboard_page.mjs';
 import { expectText, SLOWNESS } from './expect.mjs';
 
 export const STREAM = '**/api/updates/stream*';
+export const POLL = /\/api\/updates\?/;
+export const WITHDRAWAL = '**/api/writes/withdraw';
 
 // Returns { scenario, withAnother, server(), browser() }. launch() returns a server: an object with
 // dashboardUrl, output and dispose().

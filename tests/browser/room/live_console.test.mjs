@@ -82,11 +82,13 @@ atConsole('the answer of a maximum stops the keys, and a jump does not expose it
 
 atConsole('an act whose answer is lost counts once, and another console makes one stale',
   async ({ room, clerk }) => {
-    await clerk.page.route(ACTS, (route) => route.fetch().then(() => route.abort()));
+    await clerk.page.route(ACTS, (route) => route.abort(), { times: 2 });
     await clerk.type(' ');
-    await clerk.expect('halt', /has not answered/);
-    await clerk.page.unroute(ACTS);
-    await clerk.type('\n');
+    await clerk.expect('halt', /^Not entered/);
+    await clerk.page.route(ACTS, (route) => route.fetch().then(() => route.abort()), { times: 2 });
+    await clerk.type('\nw');
+    await clerk.expect('halt', /answered late, and the act counts.*Waiting: /s);
+    await clerk.type('\x1b');
     await clerk.expect('halt', '');
     await room.expectLot(0, 'ON_BLOCK', 100, '#room');
     await clerk.typeAhead(' ', () => room.act(0, 'floor', { amount: 110 }));

@@ -1,4 +1,4 @@
-// An HTTP proxy that delivers the event stream late, and all other answers at once.
+// An HTTP proxy that delivers the event stream and its polls late, and all other answers at once.
 
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
@@ -9,6 +9,7 @@ export class LateProxy {
   #port;
   #delayMs;
   #released = Promise.resolve();
+  #passesPolls = false;
 
   static async to(url, delayMs = 0) {
     const proxy = new LateProxy();
@@ -20,8 +21,10 @@ export class LateProxy {
 
   get url() { return `http://127.0.0.1:${this.#server.address().port}/`; }
 
-  // Delivers no events until the returned function is called.
-  hold() {
+  // Delivers no events until the returned function is called. With `passesPolls` it holds only the
+  // stream back, as some tunnels and virus scanners do.
+  hold({ passesPolls = false } = {}) {
+    this.#passesPolls = passesPolls;
     let release;
     this.#released = new Promise((resolve) => { release = resolve; });
     return release;
@@ -39,7 +42,8 @@ export class LateProxy {
     }, (response) => {
       answer.writeHead(response.statusCode, response.headers);
       response.on('error', () => answer.destroy());
-      if (response.headers['content-type']?.startsWith('text/event-stream')) {
+      const isLatePoll = path.startsWith('/api/updates?') && !this.#passesPolls;
+      if (isLatePoll || response.headers['content-type']?.startsWith('text/event-stream')) {
         this.#delay(response, answer);
       } else response.pipe(answer);
     });

@@ -6,6 +6,7 @@ An operation that lacks one of these properties must state its reason in the doc
 from __future__ import annotations
 
 import copy
+import json
 import unittest
 import uuid
 from typing import Callable, Iterator
@@ -125,7 +126,20 @@ class Properties(Walk):
             self.repeated.add(route)
             with self.subTest("repetition", route=route, body=body):
                 self.assert_replayed(route, answer, lambda: ask(target, body, **key))
+            with self.subTest("withdrawal", route=route):
+                self.assert_received(route, target, body, key["Idempotency-Key"], headers)
         return answer
+
+    def assert_received(self, route: Route, target: str, body: object, key: str,
+                        headers: dict[str, str]) -> None:
+        """A withdrawal finds the key of a write that has succeeded."""
+        if not target.startswith("/api/"):
+            return
+        write = {"method": route[0], "path": target, "key": key,
+                 "body": None if body is None else json.dumps(body)}
+        answer = self.ask("POST", "/api/writes/withdraw", write, **headers)
+        has_one_key = route[1] != "/api/auctions/bulk"
+        self.assertEqual(answer.json, {"result": "received" if has_one_key else "unknown"})
 
     def probe_body(self, route: Route, body: object, ask: Callable[[object], Answer]) -> None:
         """Adds a misspelt field to each object of the body, once for each place of an operation."""

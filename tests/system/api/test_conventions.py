@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import gzip
+import json
 import re
 import time
 from collections import Counter
@@ -343,6 +344,33 @@ class Idempotency(RaftTest):
         self.assert_all_the_same(gavel, made)
         self.assertEqual(gavel.auctions(), listed, "no second effect")
         self.assertEqual(gavel.settled_history(), events)
+
+    def test_a_withdrawn_write_never_takes_effect(self):
+        gavel = self.platform(separate=True)
+        [operator], [bidder] = people(gavel, 1, "operator"), people(gavel, 1)
+        bid = f"/api/auctions/{gavel.create(duration_seconds=3600)['id']}/bid"
+
+        def withdraw(path: str, body: dict, key: str, headers: dict[str, str], **more: int) -> str:
+            write = {"method": "POST", "path": path, "key": key, "body": json.dumps(body), **more}
+            return gavel.call("POST", "/api/writes/withdraw", write, headers).json["result"]
+
+        writes = [(bid, {"bidder": "ann", "amount": 60}, {}), (bid, {"amount": 70}, bidder.headers),
+                  ("/api/accounts", {"count": 1}, operator.headers)]
+        for path, body, headers in writes:
+            self.assertEqual(withdraw(path, body, "late", headers), "withdrawn")
+        gavel.restart()
+        for path, body, headers in writes:
+            with self.subTest(body):
+                late = gavel.call("POST", path, body, {**headers, "Idempotency-Key": "late"})
+                self.assert_answer(late, 422)
+                self.assertEqual(withdraw(path, body, "late", headers), "withdrawn")
+                first = gavel.call("POST", path, body, {**headers, "Idempotency-Key": "new"})
+                self.assertLess(first.status, 300, str(first))
+                self.assertEqual(withdraw(path, body, "new", headers), "received")
+        # Neither another caller nor an address, which can change, proves that a key is unused.
+        self.assertEqual(withdraw(bid, {"amount": 70}, "new", operator.headers,
+                                  account=bidder.number), "unknown")
+        self.assertEqual(withdraw("/api/auctions", LAMP, "unused", {}), "unknown")
 
     def test_equal_keys_of_different_clients_are_independent(self):
         for options in ({"separate": True}, {"separate": True, "coordinators": 1}):

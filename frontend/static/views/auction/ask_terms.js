@@ -2,8 +2,8 @@
 // the guest has accepted them, on whichever device, so the page asks only after a refusal.
 
 import { readSale } from '../../connection/reads.js';
-import { isRefusal } from '../../connection/requests.js';
-import { salePath, write } from '../../connection/writes.js';
+import { isRefusal, RequestError } from '../../connection/requests.js';
+import { salePath, tryWrite } from '../../connection/writes.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
 import { texts } from '../../texts/texts.js';
@@ -40,9 +40,13 @@ async function acceptTerms(saleId, identity) {
   }
   const bidder = identity.account === null ? { bidder: identity.name } : {};
   try {
-    await write('POST', `${salePath(saleId)}/terms/accept`, { ...bidder, terms });
+    await tryWrite('POST', `${salePath(saleId)}/terms/accept`, { ...bidder, terms });
     return true;
   } catch (error) {
+    // Whatever has become of this write, her bid or purchase is not sent later.
+    if (isRefusal(error, 'result_unknown')) {
+      throw new RequestError(texts.errors.notDone, 0, 'not_done');
+    }
     if (!isRefusal(error, CHANGED_MEANWHILE)) throw error;
     return acceptTerms(saleId, identity);
   }

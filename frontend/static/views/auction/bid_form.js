@@ -2,7 +2,6 @@
 // Each button names the amount that it sends.
 
 import { describeBidder, findBidder } from '../../connection/paddles.js';
-import { onceReconnected } from '../../connection/reconnects.js';
 import { assertRequestError, RequestError } from '../../connection/requests.js';
 import { updateIdentity } from '../../connection/session.js';
 import { formatForField, readAmount } from '../../format/amounts.js';
@@ -423,12 +422,11 @@ export class BidForm {
     wait(texts.shell.sending);
     const sentAt = this.#model.clock.now();
     try {
-      const { accepted, isTemporary, resultFor } = await sendBid(
-        this.#auctionId, bid, this.#model.identity, () => this.#latest,
-        () => wait(texts.errors.retrying), () => requireFees(fees, this.#latest, this.#model));
+      const { accepted, resultFor } = await sendBid(
+        this.#auctionId, bid, this.#model.identity, () => this.#latest, wait,
+        () => requireFees(fees, this.#latest, this.#model));
       if (accepted) this.#finish(bid, sentAt);
-      if (isTemporary) this.#setLost(resultFor);
-      else this.#setResult(resultFor);
+      this.#setResult(resultFor);
       if (accepted && hadFocus) this.#focusNext();
     } finally {
       this.#isSending = false;
@@ -450,12 +448,6 @@ export class BidForm {
   #focusNext() {
     const next = [this.#guest, this.#other].find((node) => !node.hidden);
     next?.focus({ preventScroll: true });
-  }
-
-  // The message disappears when the connection is back.
-  #setLost(resultFor) {
-    this.#setResult(resultFor);
-    onceReconnected(() => { if (this.#resultFor === resultFor) this.#setResult(null); });
   }
 
   // The store has the effect of a bid one frame before draw() gets it.

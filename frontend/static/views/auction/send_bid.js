@@ -20,8 +20,8 @@ const NOT_OF_PRICE = [
 ];
 
 // bid: { bidder, amount } or { bidder, max_amount }. current() returns the lot's latest state.
-// Returns { accepted, isTemporary, resultFor(auction) }; resultFor() returns { words, outcome }.
-// isTemporary: the server could not be reached. A refusal can also have isTooLow.
+// Returns { accepted, resultFor(auction) }; resultFor() returns { words, outcome }. A refusal can
+// also have isTooLow.
 // check() runs first, and may throw a RequestError.
 export async function sendBid(auctionId, bid, identity, current, onRetry, check = async () => {}) {
   const lastVoid = voidedAt(current(), identity);
@@ -37,21 +37,25 @@ export async function sendBid(auctionId, bid, identity, current, onRetry, check 
     const standing = ownOffer(current(), identity);
     const describe = identity.is(bid.bidder) ? ownResult : guestResult;
     return {
-      accepted: true, isTemporary: false,
+      accepted: true,
       // A bid that the house has voided since was not beaten.
       resultFor: (auction) => (voidedAt(auction, identity) > lastVoid
         ? { words: '', outcome: 'none' } : describe(auction, bid, standing)),
     };
   } catch (error) {
     assertRequestError(error);
+    if (error.code === 'not_done') {
+      const amount = formatMoneyBriefly(bid.amount ?? bid.max_amount, current().currency);
+      return { accepted: false, resultFor: refused(texts.bid.notPlaced({ amount })) };
+    }
     if (NOT_OF_PRICE.includes(error.code)) {
       const resultFor = error.code === 'over_limit' ? overLimit(error, bid, identity, current())
         : refused(error.message);
-      return { accepted: false, isTemporary: false, resultFor };
+      return { accepted: false, resultFor };
     }
     const refusal = refusalFor(error, bid.amount ?? bid.max_amount, current());
     return {
-      accepted: false, isTemporary: error.isTemporary, isTooLow: error.code === 'too_low',
+      accepted: false, isTooLow: error.code === 'too_low',
       // The leader lacks nothing, for example after pressing twice.
       resultFor: (auction) => (error.status === 409 && isOpen(auction)
         && identity.is(bid.bidder) && identity.is(auction.highest_bidder)

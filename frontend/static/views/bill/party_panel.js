@@ -69,7 +69,6 @@ export class PartyPanel {
   /** @type {State<Whole> | null} */
   shown = null;
   #isAsking = false;
-  #mayRepeat = false; // the last request may have been applied, and the form can send it again
   #reads = 0;
   #actions = 0; // that are under way
   #name = element('h3', { className: 'data' });
@@ -225,7 +224,6 @@ export class PartyPanel {
       // The form stays as it is, so that the request can be sent again, or with another day.
       keepsForm = error instanceof RequestError
         && (error.isTemporary || error.code === 'payment_day');
-      if (path === this.#path) this.#mayRepeat = error instanceof RequestError && error.isTemporary;
       throw error;
     } finally {
       if (path !== this.#path || !keepsForm) this.listener.changed();
@@ -299,8 +297,7 @@ export class PartyPanel {
     if (fillsForm) {
       this.form.root.hidden = !this.kind.mayPay() || isBlank(paper);
       this.form.fill(this.shown);
-      this.#mayRepeat = false;
-    } else if (tag !== this.form.state?.tag && this.#actions === 0 && !this.#mayRepeat) {
+    } else if (tag !== this.form.state?.tag && this.#actions === 0) {
       this.form.markOutdated();
     }
     this.#draw(this.shown);

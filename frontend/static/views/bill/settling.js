@@ -1,7 +1,9 @@
 // What the button of the payment form does: it asks the questions that the entry needs, records the
 // money, and then finishes the bill.
 
-import { assertRequestError, orNull, readTagged, RequestError } from '../../connection/requests.js';
+import {
+  assertRequestError, orNull, readTagged, RequestError, reworded,
+} from '../../connection/requests.js';
 import { changePaper, isOutdated } from '../../connection/staff_requests.js';
 import { MARKS_A_REQUEST } from '../../limits.js';
 import { confirm } from '../../parts/confirmation.js';
@@ -21,8 +23,10 @@ import { amountLess, askAboutAmount } from './unusual_amount.js';
  * @param {OnRetry} onRetry
  */
 export async function pay({ path, paper, tag }, payment, onRetry) {
+  const notRecorded = texts.checkout.notRecorded(
+    { amount: moneyOf(Math.abs(payment.amount), paper.currency), name: partyWords(paper) });
   await changePaper('POST', `${path}/${paper.payouts ? 'payouts' : 'payments'}`, payment, onRetry,
-    tag);
+    tag).catch(reworded({ not_done: notRecorded }));
   return paymentWords(paper, payment);
 }
 

@@ -26,6 +26,8 @@ export class Clerk {
   #block;
   #paddles;
   #named = ''; // the lot and the winner that this console has named last
+  /** What the act that is being sent waits for, or ''. */
+  waitWords = '';
 
   /**
    * @param {import('../live/block.js').Block} block
@@ -148,15 +150,20 @@ export class Clerk {
     const { sequence } = lot.live;
     const force = (act.act !== 'open' && command.confirmed?.includes('force')) || undefined;
     try {
-      const after = liveLotOf(await sendLiveAct(lot.id, { ...act, sequence, force }));
+      const after = liveLotOf(await sendLiveAct(lot.id, { ...act, sequence, force },
+        (words = '') => { this.waitWords = words; }));
+      // The room may have moved on since the clerk typed the next keys.
+      if (this.waitWords === texts.errors.checking) {
+        return { lot: after, surprise: texts.clerk.late({ state: stateWords(after) }) };
+      }
       const isAnswered = ['floor', 'overrule'].includes(act.act) && after.live.source !== 'room';
       return after.live.sequence === sequence + 1 && !isAnswered ? { lot: after }
         : { lot: after, surprise: texts.clerk.meanwhile({ state: stateWords(after) }) };
     } catch (error) {
       assertRequestError(error);
       if (error.isTemporary || error.answer === null) {
-        // A repeat is safe, since the same request is sent with the same idempotency key.
-        throw new Halt(texts.clerk.unanswered, { again: { ...command, meantFor: lot } });
+        const words = error.code === 'not_done' ? texts.clerk.notEntered : error.message;
+        throw new Halt(words, { again: { ...command, meantFor: lot } });
       }
       const { auction } = /** @type {Partial<Api.OneAuction>} */ (error.answer);
       const present = auction === undefined ? lot : liveLotOf(auction);
@@ -166,6 +173,8 @@ export class Clerk {
       }
       if (error.code === 'over_limit') throw question(command, 'force', texts.clerk.sureLimit, lot);
       throw refusalHalt(error, present);
+    } finally {
+      this.waitWords = '';
     }
   }
 }

@@ -30,6 +30,7 @@ export class ConsolePage {
   #sale;
   #block;
   #pulse;
+  #clerk;
   #queue;
   #keyboard;
   #paddles = new Paddles(() => this.#keyboard.draw());
@@ -58,12 +59,12 @@ export class ConsolePage {
     this.#sale = new PageSale(model, () => this.#enterSale());
     this.#block = new Block(model);
     this.#pulse = new Pulse(model);
-    const clerk = new Clerk(this.#block, this.#paddles);
+    this.#clerk = new Clerk(this.#block, this.#paddles);
     const onChange = () => {
       setData(this.root, 'ready', 'false');
       requestDraw();
     };
-    this.#queue = new CommandQueue((command, lot) => clerk.perform(command, lot), onChange);
+    this.#queue = new CommandQueue((command, lot) => this.#clerk.perform(command, lot), onChange);
     this.#keyboard = new Keyboard(this.#queue, this.#block, this.#paddles, onChange);
     /** @type {HTMLElement} */
     this.root = element('div', { className: 'view live-console' },
@@ -117,9 +118,9 @@ export class ConsolePage {
     this.#keyboard.draw();
     this.#drawHalt();
     setText(this.#guide, this.#guideWords());
+    const sending = texts.clerk.sending({ keys: running.map(commandWords).join(', ') });
     setText(this.#sending,
-      running.length === 0 ? ''
-        : texts.clerk.sending({ keys: running.map(commandWords).join(', ') }));
+      running.length === 0 ? '' : `${sending} ${this.#clerk.waitWords}`.trim());
     setData(this.root, 'ready', String(isReady && !this.#keyboard.isWaiting));
   }
 

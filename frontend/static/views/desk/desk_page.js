@@ -1,6 +1,6 @@
 // The desk enters bids, paper sheets and the hammer, by keyboard alone: lot, bidder, amount, Enter.
 
-import { RequestError } from '../../connection/requests.js';
+import { isRefusal } from '../../connection/requests.js';
 import { formatMoney } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import {
@@ -209,7 +209,7 @@ export class DeskPage {
       }
       return words;
     } catch (error) {
-      halt(error instanceof RequestError && !error.isTemporary ? undefined : texts.desk.unanswered);
+      halt(isRefusal(error, 'result_unknown') ? texts.desk.unanswered : undefined);
       throw error;
     }
   }

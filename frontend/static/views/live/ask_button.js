@@ -4,7 +4,7 @@ import { LIVE_TAP_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { costWords } from '../../parts/fee_words.js';
-import { showStatus, statusLine } from '../../parts/form_status.js';
+import { showingRetries, showStatus, statusLine } from '../../parts/form_status.js';
 import { askWords } from '../../parts/live_words.js';
 import { PressGuard } from '../../parts/press_guard.js';
 import { amountDue, feesOf } from '../../state/fees.js';
@@ -104,7 +104,7 @@ export class AskButton {
     const current = () => store.auction(lot.id) ?? lot;
     const { accepted, isTooLow, resultFor } = await sendBid(
       lot.id, { bidder, amount: lot.live.ask }, identity, current,
-      () => showStatus(this.#status, texts.errors.retrying, 'waiting'),
+      showingRetries(this.#status),
       () => requireFees(fees, lot, this.#model));
     if (accepted) standings.join(lot.id);
     const isBeaten = isTooLow && !identity.is(current().highest_bidder);

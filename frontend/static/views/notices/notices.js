@@ -16,6 +16,7 @@ const TITLES = {
   outbid: texts.notices.outbid, extended: texts.notices.extended, won: texts.notices.won,
   lost: texts.notices.lost, unsold: texts.notices.unsold, offered: texts.notices.offered,
   corrected: texts.notices.corrected, coming: texts.notices.coming, receipt: texts.receipts.receipt,
+  unsent: texts.notices.unsent,
 };
 
 // Notices of one kind merge into one, so that many lots that end together do not fill the screen.

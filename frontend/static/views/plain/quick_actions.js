@@ -1,7 +1,6 @@
 // The controls on a card in a house without accounts and sales: an amount, "Bid" and "Close". A lot
 // whose bids need an explanation, such as maximums, takes them only on its own page.
 
-import { onceReconnected } from '../../connection/reconnects.js';
 import { formatForField, readAmount } from '../../format/amounts.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { DOUBLE_PRESS_MS } from '../../limits.js';
@@ -153,17 +152,15 @@ export class QuickActions {
   /** @param {{bidder: string, amount: number}} bid */
   async #send(bid) {
     const { identity, standings, clock } = this.#model;
-    const wait = (/** @type {string} */ words) => this.#show(() => ({ words, outcome: 'waiting' }));
+    /** @type {OnRetry} */
+    const wait = (words = '') => this.#show(() => ({ words, outcome: 'waiting' }));
     wait(texts.shell.sending);
     const sentAt = clock.now();
-    const { accepted, isTemporary, resultFor } = await sendBid(
-      this.#lot.id, bid, identity, () => this.#latest, () => wait(texts.errors.retrying));
+    const { accepted, resultFor } = await sendBid(
+      this.#lot.id, bid, identity, () => this.#latest, wait);
     if (accepted) standings.join(this.#lot.id, sentAt);
-    // Without an answer the amount stays, so that the next press repeats the same request.
-    this.#isKept = isTemporary;
+    this.#isKept = false;
     this.#show(resultFor);
-    if (!isTemporary) return;
-    onceReconnected(() => { if (this.#resultFor === resultFor) this.#show(null); });
   }
 
   /** The store has the effect of a bid one frame before draw() gets it. */

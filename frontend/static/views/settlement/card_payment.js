@@ -3,7 +3,11 @@
 import { orNull } from '../../connection/requests.js';
 import { askForCardPage } from '../../connection/saved_card.js';
 import { paperPath, write } from '../../connection/writes.js';
+import { button } from '../../parts/button.js';
 import { cardWords } from '../../parts/card_words.js';
+import { element, setText } from '../../parts/element.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { guarded } from '../../parts/press_guard.js';
 import { texts } from '../../texts/texts.js';
 import { moneyOf } from './bill_tables.js';
 
@@ -12,14 +16,35 @@ function checkoutPath({ sale_id: saleId, account, bidder }) {
   return `${paperPath(saleId, 'invoices', account ?? bidder)}/checkout`;
 }
 
-/**
- * @param {Invoice} invoice
- * @param {OnRetry} onRetry
- */
-export async function goToCardPage(invoice, onRetry) {
-  /** @type {Api.Checkout} */
-  const { url } = await askForCardPage(checkoutPath(invoice), {}, '#/mine/purchases', onRetry);
-  location.assign(url);
+/** The button that leads to the provider's card page. Its status outlasts redraws of the bill. */
+export class CardButton {
+  /** @type {Invoice | null} */
+  #invoice = null;
+  #pay = button('', () => this.#press(), 'button button-primary');
+  root = element('div', { className: 'bill-actions bill-request' }, guarded(this.#pay), statusLine());
+  #status = new FormStatus(this.root);
+  /** This browser has asked for a card page and has not gone there, so she has not paid on it. */
+  isPageUnseen = false;
+
+  /** @param {Invoice} invoice */
+  draw(invoice) {
+    this.#invoice = invoice;
+    this.#pay.name = `card-${invoice.sale_id}`;
+    setText(this.#pay, texts.paying.byCard({ amount: moneyOf(invoice.balance, invoice.currency) }));
+    return this.root;
+  }
+
+  #press() {
+    const invoice = this.#invoice;
+    if (invoice === null) return;
+    this.#status.follow(async (/** @type {OnRetry} */ onRetry) => {
+      this.isPageUnseen ||= !invoice.card_page_open;
+      /** @type {Api.Checkout} */
+      const { url } = await askForCardPage(checkoutPath(invoice), {}, '#/mine/purchases', onRetry);
+      this.isPageUnseen = false;
+      location.assign(url);
+    }, () => '');
+  }
 }
 
 /**

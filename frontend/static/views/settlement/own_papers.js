@@ -9,8 +9,6 @@ import { AmountField } from '../../parts/amount_field.js';
 import { button } from '../../parts/button.js';
 import { element } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
-import { FormStatus, statusLine } from '../../parts/form_status.js';
-import { guarded } from '../../parts/press_guard.js';
 import { isForCharity } from '../../state/sales.js';
 import { texts } from '../../texts/texts.js';
 import { askForAddress } from './address_dialog.js';
@@ -18,7 +16,7 @@ import { BillBoxes } from './bill_box.js';
 import {
   chargesTable, documentWords, moneyOf, paymentsTable, proceedsTable,
 } from './bill_tables.js';
-import { chargeWords, checkCardPage, goToCardPage, pendingRefundWords } from './card_payment.js';
+import { CardButton, chargeWords, checkCardPage, pendingRefundWords } from './card_payment.js';
 import { handedOverWords, isIncomplete, ownDelivery } from './delivery.js';
 import { giftReceiptsOf, showGiftReceipts } from './gift_receipt.js';
 import {
@@ -45,6 +43,8 @@ export class OwnPapers {
   #answer = NO_PAPERS;
   /** @type {Map<Invoice, Code[]>} of the invoices in #answer */
   #codes = new Map();
+  /** @type {Map<string, CardButton>} by the keys of their bills */
+  #cardButtons = new Map();
   #hasChecked = false; // a return from the card page loads the dashboard anew
   /** @type {Loader<Answer>} */
   #loader = new Loader(
@@ -165,8 +165,13 @@ export class OwnPapers {
     const toPay = mayPay && sale?.state === 'CLOSED' ? texts.mine.toPay : texts.mine.toPaySoFar;
     const notDue = isChecked ? '' : balanceWords(balance, currency, texts.settlement.allPaid);
     const paysUnfolded = mayPay && !invoice.pay_by_card;
+    const key = `invoice-${invoice.sale_id}-${invoice.bidder}`;
+    const card = this.#cardButtons.get(key) ?? new CardButton();
+    this.#cardButtons.set(key, card);
+    const mayHavePaid = isDue && invoice.card_page_open && !card.isPageUnseen;
+    const paysByCard = mayPay && invoice.pay_by_card;
     return {
-      key: `invoice-${invoice.sale_id}-${invoice.bidder}`,
+      key,
       heading: isDue ? `${toPay} · ${saleWords(invoice)}` : saleWords(invoice),
       balance: isDue ? formatMoneyBriefly(balance, currency) : notDue,
       isDue,
@@ -174,9 +179,10 @@ export class OwnPapers {
         ...textBlock(pendingRefundWords(invoice)),
         ...textBlock(isChecked ? texts.paying.refundChecked : ''),
         ...textBlock(mayPay ? chargeWords(invoice) : ''),
-        ...textBlock(isDue && invoice.card_page_open ? texts.card.paymentUnknown : ''),
+        ...textBlock(mayHavePaid ? texts.card.paymentUnknown : ''),
         ...ownDelivery(invoice, () => this.refresh()),
-        ...(mayPay ? cardButtonOf(invoice) : []),
+        ...(paysByCard ? [card.draw(invoice)] : []),
+        ...textBlock(paysByCard && invoice.card_test_mode ? texts.paying.testMode : ''),
         ...textBlock(invoice.waiting_gift === undefined ? '' : texts.items.needsName),
       ],
       summary: paysUnfolded ? texts.mine.seeAndPay : texts.mine.seeBill,
@@ -249,22 +255,6 @@ export class OwnPapers {
       Object.assign(button(words, () => act().then(() => this.refresh())),
         { name: `${kind}-${paper.sale_id}-${i}` }))));
   }
-}
-
-/**
- * The button that leads to the provider's card page, with the status of its request.
- * @param {Invoice} invoice
- */
-function cardButtonOf(invoice) {
-  if (!invoice.pay_by_card) return [];
-  const root = element('div', { className: 'bill-actions bill-request' }, statusLine());
-  const status = new FormStatus(root);
-  const pay = button(texts.paying.byCard({ amount: moneyOf(invoice.balance, invoice.currency) }),
-    () => status.follow((onRetry) => goToCardPage(invoice, onRetry), () => ''),
-    'button button-primary');
-  pay.name = `card-${invoice.sale_id}`;
-  root.prepend(guarded(pay));
-  return [root, ...textBlock(invoice.card_test_mode ? texts.paying.testMode : '')];
 }
 
 /**
