@@ -10,6 +10,7 @@ from __future__ import annotations
 import ctypes
 import os
 import subprocess
+import tempfile
 from pathlib import Path
 from typing import Callable
 
@@ -21,6 +22,7 @@ CLONE_NEWUSER = 0x10000000
 CLONE_NEWNET = 0x40000000
 NODE_PORT = 9001
 SUBNET = "10.77.0"
+IPV6_PREFIX = "fd77::"
 HUB = "hub0"
 NAMED_NAMESPACES = Path("/run/netns")
 DROP_PRIORITY = "5"
@@ -74,6 +76,7 @@ class NamespaceNetwork:
     def __init__(self) -> None:
         self._nodes: set[int] = set()
         self._cut: set[tuple[int, int]] = set()
+        self._blocks: list[tuple[int, list[str]]] = []
 
     @classmethod
     def why_not(cls) -> str:
@@ -136,7 +139,38 @@ class NamespaceNetwork:
                     for receiver in other:
                         self.cut(sender, receiver)
 
+    def block_port(self, receiver: int, port: int, sender: int | None = None) -> None:
+        """Drops the packets to this port, of one node or of all. The receiver's own calls pass."""
+        rule = ["pref", DROP_PRIORITY, "from", "all" if sender is None else self._address(sender),
+                "iif", "eth0", "ipproto", "tcp", "dport", str(port), "blackhole"]
+        self._ip(receiver, "rule", "add", *rule)
+        self._blocks.append((receiver, rule))
+
+    def reset_connections(self, node: int) -> None:
+        """Ends the node's TCP connections, if the kernel supports that."""
+        _run("ss", "--net", self._name(node), "--kill", "--tcp", "state", "established")
+
+    def add_ipv6(self, node: int | None) -> str:
+        """Gives a node that has its place an IPv6 address too; with None, the test itself."""
+        address = f"{IPV6_PREFIX}{node or 254}"
+        where = ("-n", self._name(node)) if node else ()
+        _run("ip", *where, "address", "replace", f"{address}/64", "dev", "eth0" if node else HUB,
+             "nodad")
+        return address
+
+    @classmethod
+    def replace_file(cls, path: str, text: str) -> None:
+        """Hides a file of the machine from this process and its children."""
+        assert cls._why_not == "", "only in the mount namespace of this process"
+        with tempfile.NamedTemporaryFile("w", dir=NAMED_NAMESPACES.parent, delete=False) as file:
+            file.write(text)
+        os.chmod(file.name, 0o644)
+        _run("mount", "--bind", file.name, path)
+
     def heal(self) -> None:
+        for receiver, rule in self._blocks:
+            self._ip(receiver, "rule", "del", *rule)
+        self._blocks.clear()
         for sender, receiver in sorted(self._cut):
             self._drop("del", sender, receiver)
         self._cut.clear()

@@ -134,6 +134,13 @@ class PostgresServer(Database):
     def is_installed() -> bool:
         return (PROGRAMS / "postgres").exists()
 
+    def listen_on_all_addresses(self) -> None:
+        """For a server in a network namespace of its test. REQUIRES: it has not started yet"""
+        with open(self._data / "postgresql.conf", "a", encoding="utf-8") as file:
+            file.write("listen_addresses = '*'\n")
+        with open(self._data / "pg_hba.conf", "a", encoding="utf-8") as file:
+            file.write("host all all samenet trust\n")
+
     def start(self) -> PostgresServer:
         self._process = self._user.start([PROGRAMS / "postgres", "-D", self._data], "log")
         wait_for(self._answers, 30, "PostgreSQL answers")
