@@ -19,6 +19,7 @@ import { Sales } from './state/sales.js';
 import { Standings } from './state/standings.js';
 import { Store } from './state/store.js';
 import { WatchList } from './state/watch_list.js';
+import { showDetailsIf } from './texts/refusals.js';
 import { fillTexts, texts } from './texts/texts.js';
 import { AuctionList } from './views/auction/auction_list.js';
 import { EventPage } from './views/event/event_page.js';
@@ -71,6 +72,7 @@ const masthead = new Masthead(model);
 const list = new AuctionList(model, requestDraw);
 const eventPage = new EventPage(model, drawEverything);
 const views = new Views(model, requestDraw, drawEverything, list, eventPage);
+showDetailsIf(() => views.isForStaff);
 
 let deferred = null; // null until the first auctions are on the screen
 const earlyNotices = []; // wait for `deferred`

@@ -57,7 +57,7 @@ export function reworded(messages) {
 
 // For a success whose content is not what the API describes.
 export function unexpectedAnswer() {
-  return new RequestError(texts.errors.unreadable({ status: 200 }));
+  return new RequestError(refusalText({ code: '', status: 200, message: null }));
 }
 
 // An error of a proxy, or of a server that fails, starts, stops or elects a leader. 501 (not
@@ -124,7 +124,8 @@ export function reasonIn(answer) {
 export function errorOf(response, answer) {
   const code = response.headers.get('Gavel-Error') ?? '';
   const { status } = response;
-  const message = refusalText({ code, status, message: reasonIn(answer) });
+  const waitSeconds = Number(response.headers.get('Retry-After'));
+  const message = refusalText({ code, status, message: reasonIn(answer), waitSeconds });
   const param = response.headers.get('Gavel-Param') ?? '';
   return Object.assign(new RequestError(message, status, code, answer), { param });
 }

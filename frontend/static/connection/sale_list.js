@@ -40,7 +40,8 @@ async function readUnlisted(id) {
 }
 
 /**
- * The list depends on who reads it.
+ * Reads the sales again when the user signs in or out, or gets another role, because the server
+ * lists an unlisted sale only for some accounts.
  * @param {Model['sales']} sales
  * @param {Model['identity']} identity
  */

@@ -81,14 +81,15 @@ function followRole(identity) {
 }
 
 // Resolves with isSpent, true only if the server says that the link is used or has expired, and
-// with the name of its account, or ''. Asking does not use it.
+// with the name and the role of its account, or ''. Asking does not use it.
 export function checkLink(link) {
   return request('api/sign_in/check', {
     method: 'POST', headers: { 'Content-Type': 'application/json' },
     body: JSON.stringify({ link, with_name: true }), signal: timeoutSignal(LINK_CHECK_MS),
-  }).then(async (response) => (
-    { isSpent: response.status === 410, name: (await jsonOf(response))?.name ?? '' }
-  )).catch(() => ({ isSpent: false, name: '' }));
+  }).then(async (response) => {
+    const answer = await jsonOf(response);
+    return { isSpent: response.status === 410, name: answer?.name ?? '', role: answer?.role ?? '' };
+  }).catch(() => ({ isSpent: false, name: '', role: '' }));
 }
 
 // The functions below throw a RequestError.

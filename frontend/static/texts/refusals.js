@@ -1,5 +1,7 @@
-// The server's refusals in the user's language. Its own sentences are English, and the user sees
-// them only where the page is English, too. RequestErrors have the result as their message.
+// The server's refusals in the user's language. RequestErrors have the result as their message.
+//
+// The server's own sentences are English, and written for programmers. The guests' pages never show
+// them. The English pages of the staff do, where they say more than a text of the page.
 
 import { language, texts } from './texts.js';
 
@@ -68,6 +70,12 @@ const BY_CODE = {
   too_many_attempts: texts.card.tooOften,
   too_many_lapses: texts.card.tooManyLapses,
   has_address: texts.errors.hasAddress,
+  wrong_code: texts.tickets.wrongCode,
+  link_only: texts.tickets.linkOnly,
+  code_session: texts.account.codeSession,
+  provider_refused: texts.account.providerExpired,
+  too_many_passkeys: texts.errors.tooManyPasskeys,
+  checkout_ended: texts.card.notOpened,
 };
 
 // The server's sentences for these have details, such as the amount that is left.
@@ -76,25 +84,55 @@ const WITHOUT_DETAILS = {
   too_low: texts.errors.tooLow,
   over_limit: texts.errors.overLimit,
   lots_end_too_early: texts.errors.endsTooEarly,
+  no_maximums: texts.errors.edited,
+  too_high: texts.errors.tooHigh,
+  no_lot_offer: texts.errors.noOffer,
+  identity_taken: texts.errors.identityTaken,
+  account_unsettled: texts.deletion.changed,
+  sale_full: texts.errors.saleFull,
+  items_full: texts.errors.saleFull,
+  guests_full: texts.errors.saleFull,
+  offer_over: texts.items.offerOver,
+  over_capacity: texts.items.tooFew,
+  too_many_seats: texts.tickets.tooMany,
+  no_such_seat: texts.errors.seatGone,
+  seat_returned: texts.errors.seatGone,
+  too_many_names: texts.errors.tooManyNames,
+  card_mismatch: texts.errors.cardChecked,
 };
 
 const BY_STATUS = {
+  401: texts.errors.signedOut,
   403: texts.errors.forbidden,
   404: texts.errors.missing,
+  408: texts.errors.unavailable,
   409: texts.errors.conflict,
   410: texts.errors.missing,
   412: texts.errors.conflict,
   413: texts.errors.tooLarge,
+  422: texts.errors.conflict,
   429: texts.errors.tooOften,
-  502: texts.errors.unavailable,
-  503: texts.errors.unavailable,
-  504: texts.errors.unavailable,
 };
 
-// message: the server's sentence, or null.
-export function refusalText({ code, status, message }) {
+const MINUTE_SECONDS = 60;
+
+let isForStaff = () => false;
+
+// isStaffPage() says whether the open page is for the staff or for sellers.
+export function showDetailsIf(isStaffPage) {
+  isForStaff = isStaffPage;
+}
+
+// message: the server's sentence, or null. waitSeconds: from Retry-After.
+export function refusalText({ code, status, message, waitSeconds = 0 }) {
   if (Object.hasOwn(BY_CODE, code)) return BY_CODE[code];
-  if (message === null) return texts.errors.unreadable({ status });
-  if (language === 'en') return message;
-  return WITHOUT_DETAILS[code] ?? BY_STATUS[status] ?? texts.errors.invalid;
+  if (message === null && isForStaff()) return texts.errors.unreadable({ status });
+  if (language === 'en' && isForStaff()) return message;
+  if (Object.hasOwn(WITHOUT_DETAILS, code)) return WITHOUT_DETAILS[code];
+  if (status === 429 && waitSeconds > MINUTE_SECONDS) {
+    return texts.errors.tooOftenFor({ minutes: Math.ceil(waitSeconds / MINUTE_SECONDS) });
+  }
+  // A proxy has answered, or the server has failed.
+  if (message === null || status >= 500) return texts.errors.unavailable;
+  return BY_STATUS[status] ?? texts.errors.invalid;
 }

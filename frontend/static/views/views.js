@@ -50,6 +50,12 @@ export class Views {
   // The auction whose page is open, or null.
   get auctionId() { return this.#open?.auctionId ?? null; }
 
+  // True on the pages of the staff and of sellers, which everybody may open in `open` mode.
+  get isForStaff() {
+    return this.#address !== null && pageAt(this.#address, this.#model.identity).entry === 'staff'
+      && this.#page !== PAGES.in;
+  }
+
   // Undefined until the user opens a page of the staff.
   get #frame() { return this.#made.get(PAGES.operators.view); }
 

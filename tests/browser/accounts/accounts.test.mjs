@@ -28,7 +28,6 @@ const { scenario, withAnother } = scenarios({
 });
 
 const PHONE = { width: 390, height: 844 };
-const USED = 'This link was used or has expired. Ask an operator for a new one.';
 const SPENT = /was used already, or has expired\..*“Show a code”.*at the desk/;
 
 // The parts of the page, as users find them.
@@ -155,7 +154,7 @@ scenario('a link works once, and only the button uses it', async (dashboard) => 
     await other.go(hash);
     await other.joinForm.getByLabel('Your name').fill('Bob');
     await button(other.joinForm, 'Join').click();
-    await expectText(other.statusOf(other.joinForm), USED);
+    await expectText(other.page.getByRole('main'), SPENT);
   });
 });
 
@@ -274,7 +273,8 @@ scenario('a refused bid has a reason beside its field', async (dashboard) => {
   const number = await joinAs(dashboard, 'bidder', 'Ann', 100);
   await dashboard.go(`#/auctions/${id}`);
   await dashboard.typeBid('100.5');
-  await expectText(dashboard.bidStatus, 'This is above your limit: $100.00 is left.');
+  await expectText(dashboard.bidStatus,
+    'This is above your limit: $100.00 is left. The desk can raise your limit.');
   await expectAttribute(dashboard.sale.getByLabel('Amount'), 'aria-invalid', 'true');
   await dashboard.typeBid('60');
   await expectText(dashboard.standing, 'You lead at $60.');
@@ -291,7 +291,7 @@ scenario('a refused bid has a reason beside its field', async (dashboard) => {
   }, { times: 1 });
   await dashboard.typeBid('80');
   await expectText(dashboard.bidStatus,
-    'You are no longer signed in. Ask an operator for a new link.');
+    'You are no longer signed in. Choose “Sign in” at the top of the page.');
   await expectText(account(dashboard), 'Sign in');
 });
 
@@ -654,7 +654,8 @@ scenario('a visitor who signs in gets her unlisted sales', async (dashboard) => 
   const [{ number, link }] = await operator.makeCards(1, null, 'bidder');
   await operator.request('PATCH', `/api/sales/${sale.id}/guests`, { guests: [{ account: number }] });
   await dashboard.untilIdle();
-  await dashboard.page.reload(); // the browser now remembers that nobody is signed in
+  // The page now starts with the stored identity of a visitor, so it sees the sign-in as a change.
+  await dashboard.page.reload();
   await dashboard.untilIdle();
   const listed = [];
   await dashboard.page.route(/api\/sales\?/, async (route) => {

@@ -62,11 +62,108 @@ async function signOut({ page, dialog }) {
   await expectText(page.locator('#account'), /^Sign in/);
 }
 
+async function signInByCode(page, email) {
+  await page.getByRole('textbox', { name: 'E-mail address' }).fill(email);
+  await expectCount(page.getByRole('textbox', { name: 'Your name' }), 0);
+  await button(page, 'Send me a code').click();
+  await page.getByLabel('Code of eight digits').fill(await mails.code(email));
+}
+
+async function saveName(page, name) {
+  await page.getByText('Write your name and save it').waitFor();
+  await page.getByRole('textbox', { name: 'Your name' }).fill(name);
+  await button(page, 'Save').click();
+}
+
+// Returns the link with which she has made her account, in another browser.
+async function signUp(gavel, name, email, fields = {}) {
+  await fetch(`${gavel.gatewayUrl}/api/sign_in`,
+    { method: 'POST', body: JSON.stringify({ email, ...fields }) });
+  const link = await mails.link(email);
+  await Account.join(gavel, link.split('?')[0], name);
+  return link;
+}
+
+scenario('a used link leads to the form for a code, which asks a known guest for no name',
+  async (guest, gavel) => {
+    const { page } = guest;
+    await guest.go(await signUp(gavel, 'Una', 'una@example.org', { page: '#/mine' }));
+    await button(page, 'Join').click();
+    await expectText(page.getByRole('main'), /was used already.*we send you a code/);
+    await signInByCode(page, 'una@example.org');
+    await page.waitForURL(/#\/mine$/);
+    await expectText(page.locator('#account'), /^Una/);
+    await guest.go('#/account'); // which must not lead on to that page again
+    await expectValue(page.getByRole('textbox', { name: 'Your name' }), 'Una');
+    assert.equal(new URL(page.url()).hash, '#/account');
+  }, SITE);
+
+scenario('a guest who has signed in by code is led to the change of her address',
+  async (guest, gavel) => {
+    const { page } = guest;
+    const address = page.getByRole('textbox', { name: 'E-mail address' });
+    await signUp(gavel, 'Vera', 'vera@example.org');
+    await guest.go('#/in');
+    await signInByCode(page, 'vera@example.org');
+    await page.waitForURL(/#\/auctions$/);
+    await guest.go('#/account');
+    await button(page, 'Send a link to vera@example.org').click();
+    await expectCount(address, 0);
+    await expectCount(button(page, 'New passkey'), 0);
+    await page.getByText('The link is on its way').waitFor();
+    await guest.inspect('code-session');
+    await expectEqual(() => mails.subjects('vera@example.org').length, 3);
+    await guest.go(await mails.link('vera@example.org'));
+    await button(page, 'Join').click();
+
+    await expectValue(address, 'vera@example.org');
+    await address.fill('vera@example.net');
+    await button(page, 'Send me a link').click();
+    await page.getByText('To confirm the address').waitFor();
+    await guest.go(await mails.link('vera@example.net'));
+    await button(page, 'Join').click();
+    await expectValue(address, 'vera@example.net');
+  }, SITE);
+
+scenario('a stranger signs up from the live page, returns, and bids once approved',
+  async (guest, gavel) => {
+    const { page } = guest;
+    const operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');
+    const { sale } = await operator.request('POST', '/api/sales',
+      { name: 'Evening', currency: 'GBP', listed: false, defaults: { live: true, increments: 10 } });
+    const { id } = await operator.createAuction(
+      { sale_id: sale.id, name: 'Clock', starting_bid: 100 });
+    await operator.request('POST', `/api/sales/${sale.id}/open`, {});
+    await operator.act(id, 'open');
+    await guest.go(`#/sales/${sale.id}/live`);
+    await page.getByRole('link', { name: 'Sign in to bid' }).click();
+    await page.getByRole('textbox', { name: 'E-mail address' }).fill('liv@example.org');
+    await button(page, 'Send me a code').click();
+    const link = await mails.link('liv@example.org');
+    await page.evaluate(() => localStorage.clear()); // a mail program has a browser of its own
+    await guest.go(link);
+    await button(page, 'Join').click();
+    await saveName(page, 'Liv');
+    await expectText(page.locator('.live-admission'), /^The house must approve you/);
+    await expectCount(button(page, 'Bid £100'), 0);
+    await guest.inspect('live-unapproved');
+
+    await operator.request('PATCH', `/api/sales/${sale.id}/guests`,
+      { guests: [{ account: operator.number + 1, limit: 500 }] });
+    await button(page, 'Bid £100').waitFor({ timeout: 15_000 * SLOWNESS });
+    await expectText(page.locator('.live-admission'), '');
+  }, SITE);
+
+scenario('an operator’s link has words for an operator', async (dashboard, gavel) => {
+  await dashboard.go(new URL(gavel.makeSignInLink()).hash);
+  await expectText(dashboard.page.getByRole('main'),
+    /This link makes you an operator.*Your colleagues see it/s);
+}, SITE);
+
 scenario('the link in the mail makes an account, too', async (dashboard) => {
   const { page } = dashboard;
   await dashboard.go('#/in');
   const email = page.getByRole('textbox', { name: 'E-mail address' });
-  await page.getByRole('textbox', { name: 'Your name' }).fill('Ann');
   await email.fill('ann');
   await button(page, 'Send me a code').click();
   await expectText(page.locator('.field-problem:visible').filter({ hasText: /./ }),
@@ -80,6 +177,8 @@ scenario('the link in the mail makes an account, too', async (dashboard) => {
   await page.getByRole('textbox', { name: 'Your name' }).fill('Ann');
   await button(page, 'Save').click();
   await expectText(page.locator('#account'), /^Ann\s+#\d+$/);
+  await page.waitForURL(/#\/auctions$/);
+  await dashboard.go('#/account');
   await expectValue(page.getByRole('textbox', { name: 'E-mail address' }), 'ann@example.org');
 }, SITE);
 
@@ -103,9 +202,6 @@ scenario('a stranger signs up from a lot, returns, and awaits approval', async (
   assert.doesNotMatch(await main.innerText(), /gavel link/);
   await page.getByRole('textbox', { name: 'E-mail address' }).fill('eve@example.org');
   await button(page, 'Send me a code').click();
-  await expectText(page.locator('.field-problem:visible').filter({ hasText: /./ }), 'Write your name.');
-  await page.getByRole('textbox', { name: 'Your name' }).fill('Eve');
-  await button(page, 'Send me a code').click();
   const link = await mails.link('eve@example.org');
   await page.evaluate(() => localStorage.clear()); // a mail program has a browser of its own
   await guest.go(link);
@@ -119,18 +215,18 @@ scenario('a stranger signs up from a lot, returns, and awaits approval', async (
   await page.locator('.bid-main button.guarded').waitFor({ timeout: 15_000 * SLOWNESS });
 }, SITE);
 
-scenario('name, address and code lead back to the lot, and place no bid', async (guest, gavel) => {
+scenario('address, code and name lead back to the lot, and place no bid', async (guest, gavel) => {
   const { page } = guest;
   const operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');
   const { id } = await operator.createAuction({ name: 'Jug', starting_bid: 50 });
   await guest.go(`#/auctions/${id}`);
   await page.getByRole('link', { name: 'Sign in to bid' }).click();
-  await page.getByRole('textbox', { name: 'Your name' }).fill('Sam Nair');
   await page.getByRole('textbox', { name: 'E-mail address' }).fill('sam@example.org');
   await button(page, 'Send me a code').click();
   await page.getByLabel('Code of eight digits').waitFor();
   await page.reload(); // as a phone does behind the mail app
   await page.getByLabel('Code of eight digits').fill(await mails.code('sam@example.org'));
+  await saveName(page, 'Sam Nair');
   await expectEqual(() => new URL(page.url()).pathname, `/lots/${id}`);
   await expectText(page.locator('#account'), /^Sam Nair/);
   assert.equal((await operator.request('GET', `/api/auctions/${id}`)).auction.highest_bidder, '');

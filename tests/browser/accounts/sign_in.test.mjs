@@ -67,7 +67,7 @@ scenario('an operator whose session has ended gets a message', async (dashboard,
   await dashboard.page.context().clearCookies();
   await dashboard.dialog.getByRole('button', { name: 'Withdraw the lot' }).click();
   await expectText(dashboard.sale.getByRole('status').filter({ hasText: 'signed in' }),
-    'You are not signed in. Ask an operator for a link.');
+    'You are not signed in. Choose “Sign in” at the top of the page.');
   await expectCount(cancelButton(dashboard), 0);
   assert.equal((await gavel.auction(id)).status, 'OPEN');
 });

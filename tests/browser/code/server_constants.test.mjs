@@ -13,11 +13,13 @@ import { FIELD_WORDS, REASON_WORDS } from '../../../frontend/static/parts/correc
 import {
   fieldsWhere, LOT_FIELDS, NOTES, TEXT_FIELDS,
 } from '../../../frontend/static/state/lot_fields.js';
+import { refusalText, showDetailsIf } from '../../../frontend/static/texts/refusals.js';
 import {
   copiedFields, ITEM_DECISIONS, SALE_DECISIONS,
 } from '../../../frontend/static/views/sales/copied_fields.js';
 import { FREE_LINES, METHODS } from '../../../frontend/static/views/settlement/bill_tables.js';
 import { LOT_COLUMNS } from '../../../frontend/static/views/sheets/lot_columns.js';
+import { GENERAL, OF_PROGRAMS, OF_STAFF } from './refusal_codes.mjs';
 
 const ROOT = new URL('../../../', import.meta.url);
 const read = (path) => readFile(new URL(path, ROOT), 'utf8');
@@ -184,6 +186,41 @@ test('the server has each error code that the page looks for', () => {
   }
   const known = schemas.ErrorCode.oneOf.map((code) => code.const);
   assert.deepEqual(used.filter((code) => !known.includes(code)), []);
+});
+
+const SERVER_WORDS = 'send the Idempotency-Key again';
+
+// A new code fails here. If a guest can cause it, give it a text with a next step in refusals.js.
+// Otherwise add it to a list in refusal_codes.mjs.
+test('each error code has a text for guests, or a reason why it needs none', () => {
+  const textOf = (code) => refusalText({ code, status: 400, message: SERVER_WORDS });
+  const withoutText = schemas.ErrorCode.oneOf.map((code) => code.const)
+    .filter((code) => textOf(code) === textOf(''));
+  const listed = [...GENERAL, ...OF_STAFF, ...OF_PROGRAMS];
+  assert.deepEqual({
+    undecided: withoutText.filter((code) => !listed.includes(code)),
+    listedInVain: listed.filter((code) => !withoutText.includes(code)),
+  }, { undecided: [], listedInVain: [] });
+});
+
+test('a guest reads a text of the page, whatever the code and the status of a refusal', () => {
+  const ofPage = Object.values(textsOf('en')).flatMap(Object.values)
+    .filter((text) => typeof text === 'string');
+  for (const code of [...schemas.ErrorCode.oneOf.map((one) => one.const), 'of_next_release', '']) {
+    for (const status of [400, 401, 403, 404, 409, 410, 418, 422, 429, 500, 502, 503, 507]) {
+      for (const message of [SERVER_WORDS, null]) {
+        assert.ok(ofPage.includes(refusalText({ code, status, message })), `${code} ${status}`);
+      }
+    }
+  }
+  assert.equal(refusalText({ code: 'too_many', status: 429, message: 'no', waitSeconds: 3_599 }),
+    'That was too often. Try again in 60 minutes.');
+});
+
+test('a page of the staff shows the server’s sentence if it has no text for the code', (t) => {
+  showDetailsIf(() => true);
+  t.after(() => showDetailsIf(() => false));
+  assert.equal(refusalText({ code: 'invalid', status: 400, message: SERVER_WORDS }), SERVER_WORDS);
 });
 
 test('the page offers each reason, method of payment and kind of line', () => {

@@ -399,7 +399,7 @@ scenario('an HTML answer gives an error message', async (dashboard, gavel) => {
   await dashboard.page.route('**/api/history*', (route) => route.fulfill(html));
   await dashboard.go('#/history');
   await expectText(dashboard.page.locator('#stale-words'),
-    'Some data on this page could not be loaded. The server’s answer cannot be read (status 200).');
+    'Some data on this page could not be loaded. The server is temporarily unavailable. Try again in a moment.');
 });
 
 scenario('a view that cannot be loaded gives a message and can be opened again',

@@ -82,7 +82,7 @@ scenario('a guest follows a sale from its preview, with its own numbers, terms a
     await dashboard.dialog.getByRole('button', { name: 'Accept and continue' }).click();
     await expectText(account, /£500 left$/);
     await dashboard.typeBid('601');
-    await expectText(dashboard.bidStatus, /^This is above your limit: £\d+ is left\.$/);
+    await expectText(dashboard.bidStatus, /^This is above your limit: £\d+ is left\. The desk can raise/);
     await post(`sales/${spring}/pause`);
     await expectText(dashboard.sale.locator('.time-left'), 'Paused');
     await expectCount(dashboard.bidButtons, 0);

@@ -41,9 +41,12 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await guest.page.setViewportSize(PHONE);
     const email = `${name.toLowerCase()}@example.org`;
     await guest.follow(link);
-    await guest.fill({ name, email });
+    await guest.fill({ email });
     await guest.press('Send me a code');
     await guest.fill({ code: await mails.code(email) });
+    await guest.shows('main', 'Write your name and save it');
+    await guest.fill({ name });
+    await guest.press('Save');
     const place = hash.replace('#/auctions/', 'lots/');
     await eventually(() => assert.equal(guest.page.url(), new URL(`/${place}`, guest.page.url()).href));
     guests[name] = guest;

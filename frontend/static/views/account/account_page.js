@@ -1,4 +1,4 @@
-// The user's account: name, limit, sessions, sign-out, and tokens for programs.
+// The user's account: name, limit, sessions, sign-out, deletion, and tokens for programs.
 
 import { rename, signOut } from '../../connection/session.js';
 import { write } from '../../connection/writes.js';
@@ -14,6 +14,7 @@ import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/texts.js';
 import { CredentialList } from './credential_list.js';
 import { DevicePanel } from './device_panel.js';
+import { OwnDeletion } from './own_deletion.js';
 import { OwnSignIn } from './own_sign_in.js';
 import { SavedCardPanel } from './saved_card.js';
 import { confirmSignOut, SessionList } from './session_list.js';
@@ -41,6 +42,7 @@ export class AccountPage {
     })));
   #signIn;
   #sessions;
+  #deletion;
   #tokens = new Tokens();
 
   constructor(model) {
@@ -52,6 +54,7 @@ export class AccountPage {
     this.#device = new DevicePanel(model);
     this.#signIn = new OwnSignIn(identity);
     this.#sessions = new SessionList(identity);
+    this.#deletion = new OwnDeletion(identity);
     const renaming = new RequestForm('stacked-form',
       [this.#name.root, submitButton(texts.account.save)], (status) => this.#rename(status));
     this.root = element('div', { className: 'view narrow-view' }, this.#heading,
@@ -59,7 +62,7 @@ export class AccountPage {
       this.#card.root, this.#device.root, this.#recovery,
       this.#signIn.root, element('section', { className: 'panel' },
         element('h3', { textContent: texts.account.signOut }), this.#signOutForm()),
-      this.#sessions.panel, this.#tokens.root);
+      this.#sessions.panel, this.#deletion.root, this.#tokens.root);
   }
 
   open({ query }) {
@@ -68,6 +71,7 @@ export class AccountPage {
     this.#signIn.update();
     this.#sessions.update();
     this.#tokens.read();
+    this.#deletion.clear();
   }
 
   draw() {
@@ -87,6 +91,8 @@ export class AccountPage {
     this.#forBidding.hidden = !account.for_bidding;
     this.#recovery.hidden = !this.#identity.isOperator;
     this.#tokens.root.hidden = account.for_bidding;
+    // An operator deletes the accounts of the staff under "People".
+    this.#deletion.root.hidden = this.#identity.isStaff || account.for_bidding;
     const facts = [[texts.account.role, ROLE_WORDS[account.role] ?? account.role]];
     const paddle = this.#identity.paddleIn(sale);
     if (paddle) facts.unshift([texts.invoice.paddle, paddle]);

@@ -1,25 +1,33 @@
 // The e-mail address and the passkeys of the account, with which the user can sign in again.
 
 import { hasPasskeys, makePasskey } from '../../connection/passkeys.js';
-import { assertRequestError, read } from '../../connection/requests.js';
+import { assertRequestError, read, reworded } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
 import { formatFullTime } from '../../format/locale.js';
 import { submitButton } from '../../parts/button.js';
-import { element } from '../../parts/element.js';
+import { element, setText } from '../../parts/element.js';
 import { RequestForm } from '../../parts/form.js';
 import { language, texts } from '../../texts/texts.js';
 import { credentialRow } from './credential_list.js';
 import { emailField, emailProblem } from './sign_in_ways.js';
+import { awaitLink } from './wanted_page.js';
 
 export class OwnSignIn {
   #identity;
   #email = emailField(texts.account.newEmailHint);
   #messages = element('input',
     { type: 'checkbox', name: 'messages', onchange: () => this.#saveMessages() });
+  #confirm = submitButton(texts.account.sendLink, 'button');
   #emailForm = new RequestForm('stacked-form', [
-    this.#email.root, submitButton(texts.account.sendLink, 'button'),
+    this.#email.root, this.#confirm,
     element('label', { className: 'check' }, this.#messages, texts.account.messagesHint),
   ], () => this.#saveEmail());
+  #presentEmail = '';
+  #sendLink = submitButton('', 'button data');
+  // A session that began with a code cannot change the address or the passkeys.
+  #linkForm = new RequestForm('stacked-form', [
+    element('p', { className: 'note', textContent: texts.account.codeSession }), this.#sendLink,
+  ], (status) => this.#askForLink(status));
   #passkeys = element('ul', { className: 'credential-list' });
   #passkeyForm = new RequestForm('stacked-form', [
     element('h4', { textContent: texts.account.passkeys }),
@@ -32,14 +40,21 @@ export class OwnSignIn {
     this.#identity = identity;
     this.root = element('section', { className: 'panel' },
       element('h3', { textContent: texts.account.signInAgain }),
-      this.#emailForm.root, this.#passkeyForm.root);
+      this.#linkForm.root, this.#emailForm.root, this.#passkeyForm.root);
+    this.#linkForm.root.hidden = true;
   }
 
   async update() {
     try {
       const { sign_in: ways, account } = await read('api/me');
       this.#emailForm.root.hidden = !ways.includes('email');
-      this.#passkeyForm.root.hidden = !hasPasskeys || !ways.includes('passkey');
+      const isFromCode = account?.from_code === true;
+      this.#passkeyForm.root.hidden = isFromCode || !hasPasskeys || !ways.includes('passkey');
+      this.#email.root.hidden = isFromCode;
+      this.#confirm.hidden = isFromCode;
+      this.#presentEmail = account?.email ?? '';
+      this.#linkForm.root.hidden = !isFromCode || this.#presentEmail === '';
+      setText(this.#sendLink, texts.account.sendLinkTo({ email: this.#presentEmail }));
       this.root.hidden = account?.for_bidding === true
         || (this.#emailForm.root.hidden && this.#passkeyForm.root.hidden);
       // Sending an address confirms it, so the guest must type one that the desk has entered.
@@ -67,8 +82,18 @@ export class OwnSignIn {
   #saveEmail() {
     if (!this.#email.showProblem(emailProblem(this.#email.control))) return;
     const fields = { email: this.#email.value, language };
-    this.#emailForm.status.follow((onRetry) => write('PATCH', this.#path, fields, onRetry),
-      () => texts.account.confirmEmail);
+    this.#emailForm.status.follow((onRetry) => write('PATCH', this.#path, fields, onRetry), () => {
+      awaitLink();
+      return texts.account.confirmEmail;
+    });
+  }
+
+  #askForLink(status) {
+    const fields = { email: this.#presentEmail, language, page: '#/account' };
+    status.follow((onRetry) => write('POST', 'api/sign_in', fields, onRetry), () => {
+      awaitLink();
+      return texts.account.linkSent;
+    });
   }
 
   #addPasskey() {
@@ -81,7 +106,8 @@ export class OwnSignIn {
 
   // passkey: null deletes it.
   async #change(id, passkey, onRetry) {
-    await write('PATCH', this.#path, { passkeys: { [id]: passkey } }, onRetry);
+    await write('PATCH', this.#path, { passkeys: { [id]: passkey } }, onRetry)
+      .catch(reworded({ desk_session: texts.account.passkeyElsewhere }));
     await this.update();
   }
 

@@ -7,10 +7,9 @@ import { submitButton } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { RequestForm } from '../../parts/form.js';
-import { nameProblem } from '../../state/identity.js';
 import { language, texts } from '../../texts/texts.js';
 import { CodeScreen } from './code_screen.js';
-import { wantedId } from './wanted_page.js';
+import { wantedLink } from './wanted_page.js';
 
 export class SignInWays {
   #identity;
@@ -18,10 +17,10 @@ export class SignInWays {
   #passkey = new RequestForm('stacked-form', [submitButton(texts.account.usePasskey, 'button')],
     (status) => this.#usePasskey(status)).root;
   #provider = element('a', { className: 'button', href: 'api/sign_in/provider' });
-  #name = nameField();
+  #isForStaff = false;
   #address = emailField('');
   #send = submitButton('');
-  #email = new RequestForm('stacked-form', [this.#name.root, this.#address.root, this.#send],
+  #email = new RequestForm('stacked-form', [this.#address.root, this.#send],
     (status) => this.#sendMail(status)).root;
 
   // onChange() is called when the screen for the code opens or closes.
@@ -40,7 +39,7 @@ export class SignInWays {
     this.#provider.hidden = !isOffered || !ways.includes('provider');
     setText(this.#provider, texts.account.signInWith({ site: provider }));
     this.#email.hidden = !isOffered || !ways.includes('email');
-    this.#name.root.hidden = isForStaff;
+    this.#isForStaff = isForStaff;
     setText(this.#send, isForStaff ? texts.account.sendLink : texts.account.sendCode);
   }
 
@@ -57,16 +56,15 @@ export class SignInWays {
   }
 
   #sendMail(status) {
-    const [name, email] = [this.#name, this.#address];
-    const hasName = name.root.hidden || name.showProblem(nameProblem(name.value));
-    if (!email.showProblem(emailProblem(email.control)) || !hasName) return;
-    const lot = wantedId() ?? undefined;
-    if (name.root.hidden) {
-      const fields = { email: email.value, language, auction_id: lot };
+    const email = this.#address;
+    if (!email.showProblem(emailProblem(email.control))) return;
+    const { lot, page } = wantedLink();
+    if (this.#isForStaff) {
+      const fields = { email: email.value, language, auction_id: lot, page };
       status.follow((onRetry) => write('POST', 'api/sign_in', fields, onRetry),
         () => texts.account.linkSent);
     } else {
-      const question = { email: email.value, name: name.value.trim(), lot, wish: true };
+      const question = { email: email.value, lot, page, wish: true };
       status.follow((onRetry) => this.code.ask(question, onRetry), () => '');
     }
   }

@@ -1,6 +1,5 @@
-// The page that a guest left in order to sign in: a lot, or the items or card page of a sale. It is
-// stored, since returning from a provider's page and scanning a sign-in slip both reload the
-// dashboard.
+// The page that a guest left in order to sign in: a lot, or a page of a sale. It is stored, since
+// returning from a provider's page and scanning a sign-in slip both reload the dashboard.
 
 import { WANTED_LOT_MS } from '../../limits.js';
 import { addressIn, hashOf } from '../../parts/router.js';
@@ -8,6 +7,7 @@ import { loadText, saveText } from '../../state/storage.js';
 
 const KEY = 'gavel.wanted_page';
 const DOOR_KEY = 'gavel.wanted_door';
+const LINK_KEY = 'gavel.awaited_link';
 
 /** @param {string[]} path */
 export function wantPage(path) {
@@ -44,9 +44,30 @@ export function returnToDoor() {
   return true;
 }
 
-/** A mailed link can name a lot or a sale, so that it leads there on another device, too. */
-export function wantedId() {
-  return wantedPage()?.[1] ?? null;
+/** Notes that a user who is signed in has asked for a mailed link under "My account". */
+export function awaitLink() {
+  saveText(LINK_KEY, `#/account ${Date.now()}`);
+}
+
+export function isLinkAwaited() {
+  return storedHash(LINK_KEY) !== null;
+}
+
+/** Forgets the stored page and the awaited link, so that neither redirects the user later. */
+export function forgetWishes() {
+  saveText(KEY, '');
+  saveText(LINK_KEY, '');
+}
+
+/**
+ * What a mailed link must contain to lead to the stored page on another device, too.
+ * @returns {{lot?: string, page?: string}} lot: the id of a lot or of a sale
+ */
+export function wantedLink() {
+  const path = wantedPage();
+  if (path === null) return {};
+  if (path[0] === 'sales') return { lot: path[1], page: hashOf(path) };
+  return path[0] === 'auctions' ? { lot: path[1] } : { page: hashOf(path) };
 }
 
 /**
@@ -64,7 +85,8 @@ export function pageOfLink(id, sales) {
 }
 
 /** Goes back to the stored page. Returns false if there is none. */
-export function returnToPage(path = wantedPage()) {
+export function returnToPage() {
+  const path = wantedPage();
   if (path === null) return false;
   saveText(KEY, '');
   location.replace(hashOf(path));

@@ -3,13 +3,12 @@
 
 import { describeBidder, findBidder } from '../../connection/paddles.js';
 import { assertRequestError, RequestError } from '../../connection/requests.js';
-import { updateIdentity } from '../../connection/session.js';
 import { formatForField, readAmount } from '../../format/amounts.js';
 import { decimalsOf, formatFullTime, formatMoneyBriefly } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
-import { APPROVAL_POLL_MS, DOUBLE_PRESS_MS, TEXT_SHOWN } from '../../limits.js';
+import { DOUBLE_PRESS_MS, TEXT_SHOWN } from '../../limits.js';
 import { button } from '../../parts/button.js';
-import { admissionWords, CardLink } from '../../parts/card_words.js';
+import { CardLink } from '../../parts/card_words.js';
 import { element, newId, setText } from '../../parts/element.js';
 import { costWords } from '../../parts/fee_words.js';
 import { statusLine } from '../../parts/form_status.js';
@@ -27,6 +26,7 @@ import {
   fallenPrice, incrementAt, isPaused, isScheduled, isSealed, isSeller,
 } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
+import { admissionHint, pollApproval } from './admission.js';
 import { askAmount, confirmBid, confirmIfFarAbove, confirmPurchase } from './ask_amount.js';
 import { identifyBidder } from './ask_name.js';
 import { requireFees } from './seen_fees.js';
@@ -62,7 +62,6 @@ export class BidForm {
   #status = statusLine();
   #isFormOpen = false;
   #paddleWords = '';
-  #askedAt = -Infinity; // for the approval
   #pressedAt = -Infinity;
   // resultFor(auction) returns { words, outcome }; null before the first bid.
   #resultFor = null;
@@ -179,12 +178,9 @@ export class BidForm {
     return this.#model.identity.awaitsApproval(this.#auction?.sale_id);
   }
 
-  // The price of a Dutch auction falls. An approval is private, so no event announces it.
+  // The price of a Dutch auction falls.
   tick() {
-    if (this.#awaitsApproval && performance.now() - this.#askedAt > APPROVAL_POLL_MS) {
-      this.#askedAt = performance.now();
-      updateIdentity(this.#model.identity);
-    }
+    pollApproval(this.#model.identity, this.#auction?.sale_id);
     if (this.#auction?.rules?.dutch && isOpen(this.#auction)) this.draw(this.#auction);
   }
 
@@ -284,12 +280,8 @@ export class BidForm {
       return saleStateOf({ ...sales.find(auction.sale_id), state: 'PREVIEW' });
     }
     if (isScheduled(auction)) return texts.bid.opens({ time: formatFullTime(rules.opens_at) });
-    if (!identity.mayBid) {
-      if (identity.account !== null) return '';
-      if (!identity.mayRegister) return texts.bid.needsCard;
-      return `${texts.bid.needsAccount} ${admissionWords(this.#sale)}`.trim();
-    }
-    if (this.#awaitsApproval) return admissionWords(this.#sale) || texts.account.awaitsApproval;
+    const admission = admissionHint(this.#model, auction.sale_id);
+    if (admission !== null) return admission;
     if (this.#sellsToItself) {
       return identity.isAtDesk ? texts.bid.ownLotForGuests : texts.bid.ownLot;
     }

@@ -7,6 +7,7 @@ import { costWords } from '../../parts/fee_words.js';
 import { showingRetries, showStatus, statusLine } from '../../parts/form_status.js';
 import { askWords } from '../../parts/live_words.js';
 import { PressGuard } from '../../parts/press_guard.js';
+import { hashOf } from '../../parts/router.js';
 import { amountDue, feesOf } from '../../state/fees.js';
 import { isPaused } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
@@ -17,9 +18,8 @@ import { sendBid } from '../auction/send_bid.js';
 export class AskButton {
   #model;
   #button = button('', () => this.#press(), 'button button-primary live-bid');
-  #signIn = element('a', {
-    className: 'button button-primary live-bid', href: '#/in', textContent: texts.bid.signIn,
-  });
+  #signIn = element('a',
+    { className: 'button button-primary live-bid', textContent: texts.bid.signIn });
   #cost = element('p', { className: 'label' });
   #status = statusLine();
   /** @type {LiveLot | null} */
@@ -53,14 +53,16 @@ export class AskButton {
     this.root.hidden = lot === null;
     if (lot === null) return;
     const obstacle = isLost ? texts.live.noConnection : this.#obstacleIn(lot);
-    const offer = obstacle === null ? `${lot.id} ${lot.live.ask}` : '';
+    const isAdmitted = identity.mayBid && !identity.awaitsApproval(lot.sale_id);
+    const offer = isAdmitted && obstacle === null ? `${lot.id} ${lot.live.ask}` : '';
     this.#guard.setOffer(offer);
     this.#offer = offer;
     if (offer === '' && this.#status.dataset.outcome === 'done') {
       showStatus(this.#status, '', 'none'); // it asks for another tap
     }
     this.#signIn.hidden = identity.mayBid || identity.account !== null;
-    this.#button.hidden = !identity.mayBid;
+    this.#signIn.setAttribute('href', hashOf(['in'], { live: lot.sale_id }));
+    this.#button.hidden = !isAdmitted;
     // Use aria-disabled, since with `disabled` the button would lose the focus at each bid.
     this.#button.setAttribute('aria-disabled', String(offer === '' || this.#guard.isOfferNew()));
     setText(this.#button, obstacle ?? texts.bid.bidAmount({ amount: askWords(lot) }));

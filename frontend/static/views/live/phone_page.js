@@ -10,6 +10,7 @@ import { withReserve } from '../../parts/standing_strip.js';
 import { WakeLock } from '../../parts/wake_lock.js';
 import { hasBids } from '../../state/auction.js';
 import { texts } from '../../texts/texts.js';
+import { admissionHint, pollApproval } from '../auction/admission.js';
 import { AskButton } from './ask_button.js';
 import { Block } from './block.js';
 import { LotBoard } from './lot_board.js';
@@ -33,6 +34,7 @@ export class PhonePage {
   #board = new LotBoard('12rem');
   #empty = element('p', { className: 'empty' });
   #standing = element('p', { className: 'standing', role: 'status' });
+  #admission = element('p', { className: 'form-hint label live-admission' });
   #waiting = element('p', { className: 'note', textContent: texts.live.waiting, hidden: true });
   #details = element('a', { textContent: texts.live.details });
   #catalogue = element('a', { textContent: texts.live.catalogue });
@@ -53,7 +55,7 @@ export class PhonePage {
       element('div', { className: 'live-main' },
         element('div', { className: 'row live-head' }, this.#heading, this.#pulse.root),
         this.#empty, this.#board.root, this.#standing, this.#cardLink.root, this.#button.root,
-        this.#waiting,
+        this.#admission, this.#waiting,
         element('p', { className: 'live-links' },
           this.#details, this.#video, this.#catalogue, this.#items)),
       element('div', {}, this.#coming.root, this.#won.root));
@@ -85,6 +87,8 @@ export class PhonePage {
     setText(this.#heading, sale === undefined ? this.title : saleNameOf(sale));
     setText(this.#empty, this.#emptyWords());
     this.#cardLink.draw(sale, { onlyIfNeeded: true, lot: 'live' });
+    const isBiddingAhead = coming.length > 0 || lot?.live.stage === 'ON_BLOCK';
+    setText(this.#admission, isBiddingAhead ? admissionHint(this.#model, this.#saleId) ?? '' : '');
     this.#board.draw(lot);
     this.#standing.hidden = lot === null;
     this.#details.hidden = lot === null;
@@ -109,6 +113,7 @@ export class PhonePage {
   tick() {
     const lot = this.#block.current;
     this.#pulse.tick();
+    pollApproval(this.#model.identity, this.#saleId);
     this.#button.draw(lot, this.#pulse.isLost);
     const state = `${lot?.id} ${lot?.live.sequence}`;
     if (state !== this.#changed.state) this.#changed = { state, at: performance.now() };

@@ -160,9 +160,6 @@ export class Order {
   /** @param {RequestError} error */
   #refusalOf({ code, message }) {
     if (code === 'sale_state') return texts.items.notOpen;
-    if (code === 'offer_over') return texts.items.offerOver;
-    if (code === 'over_capacity') return texts.items.tooFew;
-    if (code === 'too_many_seats') return texts.tickets.tooMany;
     if (code !== 'over_limit') return message;
     const most = this.#lines.find(({ item }) => item.max_per_buyer)?.item.max_per_buyer;
     return most ? texts.items.overMost({ count: formatWhole(most) }) : texts.items.overLimit;
