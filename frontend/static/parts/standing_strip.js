@@ -14,20 +14,26 @@ const NAME_SHOWN = 40;
 
 export class StandingStrip {
   #standings;
+  #words = element('span');
+  #bill = element('a', { href: '#/mine/purchases', textContent: texts.mine.seeBill });
 
   constructor(standings) {
     this.#standings = standings;
-    this.root = element('p', { className: 'standing data' });
+    this.root = element('p', { className: 'standing data' }, this.#words);
   }
 
-  // offer: see ownOffer(). hasConsent: the house may charge her saved card, so only her bill can
-  // say how she pays.
-  draw(auction, offer = null, fees = {}, hasConsent = false) {
+  // offer: see ownOffer(). paysOnline: she can pay by card, or her saved card is charged, so a
+  // winner is led to her bill and not to the desk.
+  draw(auction, offer = null, fees = {}, paysOnline = false) {
     const standing = this.#standings.of(auction);
     this.root.hidden = standing === null || isAfterHammer(auction);
     if (standing === null) return;
     setData(this.root, 'standing', standing);
-    setText(this.root, sentenceFor(standing, auction, offer, fees, hasConsent));
+    const sentence = sentenceFor(standing, auction, offer, fees, paysOnline);
+    const leadsToBill = paysOnline && standing === 'won';
+    setText(this.#words, leadsToBill ? `${sentence} ` : sentence);
+    if (!leadsToBill) this.#bill.remove();
+    else if (this.#bill.parentNode === null) this.root.append(this.#bill);
   }
 }
 
@@ -43,7 +49,7 @@ function leadingSentence(price, offer, money) {
     : texts.lot.leadingWords({ price: money(price) });
 }
 
-function sentenceFor(standing, auction, offer, fees, hasConsent) {
+function sentenceFor(standing, auction, offer, fees, paysOnline) {
   const { rules, current_bid: price, highest_bidder: leader, currency } = auction;
   if (!isOpen(auction) && !isSold(auction)) {
     const isBelow = rules?.reserve_met === false && !auction.cancelled && !auction.isVoided;
@@ -63,7 +69,7 @@ function sentenceFor(standing, auction, offer, fees, hasConsent) {
       ? texts.lot.waitingWords : texts.lot.waitingMostWords({ amount: money(most) });
     case 'won': {
       const cost = costWords(amountDue(auction, rules?.price ?? price), fees, currency);
-      return cost === null && !hasConsent ? texts.lot.wonWords({ price: paid })
+      return cost === null && !paysOnline ? texts.lot.wonWords({ price: paid })
         : texts.invoice.won({ cost: cost ?? paid });
     }
     default: return texts.lot.lostWords({ price: paid, winner: other });

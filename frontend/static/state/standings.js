@@ -4,6 +4,7 @@
 
 import { MINE_KEPT } from '../limits.js';
 import { isOpen, voidedAt, winnerOf } from './auction.js';
+import { isAfterHammer } from './live.js';
 import { loadJson, saveText } from './storage.js';
 import { isSealed } from './rules.js';
 
@@ -90,9 +91,13 @@ export class Standings {
     return this.#mine.has(id);
   }
 
-  // One of STANDINGS, or null without a bid of the user.
+  // One of STANDINGS, or null without a bid of the user. A lot is won or lost from the hammer on,
+  // but listeners learn that only when it is final, since the clerk can still undo the hammer.
   of(auction) {
-    return this.#mine.has(auction.id) ? this.#standing(auction) : null;
+    if (!this.#mine.has(auction.id)) return null;
+    if (!isOpen(auction) || !isAfterHammer(auction)) return this.#standing(auction);
+    const isSold = auction.live.stage === 'KNOCKED_DOWN';
+    return isSold && this.#identity.is(auction.highest_bidder) ? 'won' : 'lost';
   }
 
   // Those in the store; the last one changed most recently.
@@ -105,7 +110,7 @@ export class Standings {
 
   count() {
     const counts = Object.fromEntries(STANDINGS.map((name) => [name, 0]));
-    for (const auction of this.auctions) counts[this.#standing(auction)] += 1;
+    for (const auction of this.auctions) counts[this.of(auction)] += 1;
     return counts;
   }
 

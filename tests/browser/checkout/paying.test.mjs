@@ -152,9 +152,23 @@ test('a winner whose card will be charged is not sent to the desk', async (t) =>
   await operator.request('POST', `/api/auctions/${id}/close`, {});
   const ann = await room.visitAs(guest, `#/auctions/${id}`);
   await ann.shows('.standing', 'You won: €30.');
-  await ann.go('#/mine/purchases');
+  await ann.follow('See the bill');
   await ann.shows('.own-paper', 'The house will charge this to Visa');
   assert.doesNotMatch(await ann.part('.own-paper').textContent(), /at the desk/);
+});
+
+test('a won lot leads to the bill if the sale takes cards', async (t) => {
+  const room = await openCardRoom(t, browser());
+  const { operator } = room;
+  const guest = await operator.invite('Ann', null);
+  const { id } = await operator.createAuction(
+    { sale_id: room.sale.id, name: 'Quilt', starting_bid: 10 });
+  await guest.placeBid(id, 30);
+  await operator.request('POST', `/api/auctions/${id}/close`, {});
+  const ann = await room.visitAs(guest, `#/auctions/${id}`);
+  await ann.shows('.standing', 'You won: €30. See the bill');
+  await ann.follow('See the bill');
+  await ann.shows('main', 'Pay €30');
 });
 
 test('a guest', async (t) => {

@@ -102,6 +102,25 @@ test('a guest is called back to his lot, and keeps it after a hammer is taken ba
   room.expectNoProblems();
 });
 
+test('“My lots” has a lot as won or lost from the hammer on, until that is taken back', async (t) => {
+  const room = await LiveRoom.open(t, browser(), server(), [{ name: 'Clock' }]);
+  const [ann, bob] = [await room.phone('Ann'), await room.phone('Bob')];
+  const expectGroup = (phone, words) => expectText(
+    phone.page.locator('.mine section[data-kind]:visible'), words);
+  await room.act(0, 'open');
+  await bob.tap(100);
+  await ann.tap(110);
+  await ann.expect('main', /You have it at £110/);
+  for (const phone of [ann, bob]) await phone.go('#/mine');
+  await room.act(0, 'sell');
+  await expectGroup(ann, /^Yours.*Sold.*Won/s);
+  await expectGroup(bob, /^Not won.*Sold.*Lost/s);
+  await room.act(0, 'undo');
+  await expectGroup(ann, /^You lead.*Live now.*Leading/s);
+  await expectGroup(bob, /^You are outbid/);
+  room.expectNoProblems();
+});
+
 test('a lot is sold although the leader is killed while it is on the block', async (t) => {
   const adminToken = randomUUID();
   const cluster = await GavelCluster.launch({ adminToken });

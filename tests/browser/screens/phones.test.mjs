@@ -7,6 +7,7 @@ import { eventually, expectCount, expectEqual, expectText } from '../harness/exp
 import { layoutFaultsOn, setTextSize } from '../harness/layout.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { Account } from '../houses/account.mjs';
+import { picturedLots } from '../houses/catalogue.mjs';
 
 const { scenario } = scenarios();
 const viewport = { width: 390, height: 664 };
@@ -58,6 +59,7 @@ scenario('a phone shows four lots, one filled button and each refusal, also on i
     await expectText(page.locator('.notice'), /^Outbid: 4 lots\s+Vase, Cake, Lamp, Quilt\s+×$/);
     await eventually(async () => assert.equal(
       await countInSight(dashboard.bidButtons), await dashboard.bidButtons.count()));
+    assert.equal(await countInSight(page.locator('.masthead')), 1);
     await expectWhole(dashboard, 'lot');
     assert.deepEqual(await faultsOn(page), []);
     await dashboard.typeBid('1500');
@@ -89,6 +91,27 @@ scenario('a phone shows four lots, one filled button and each refusal, also on i
       }, { permission: 'granted' });
     }),
   });
+
+scenario('a lot with a picture shows the bidder’s standing without scrolling',
+  async (dashboard, gavel) => {
+    const operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');
+    const { token } = await operator.request('POST', '/api/tokens', {});
+    const [{ images }] = await picturedLots(gavel.gatewayUrl, token, 1);
+    const { id } = await gavel.createAuction({
+      name: 'A weekend in a cottage by the sea', starting_bid: 10, proxy: true, increments: 5, images,
+    });
+    await dashboard.go(`#/auctions/${id}`);
+    await dashboard.bidAs('mira');
+    await dashboard.typeBid('50', 'Your maximum');
+    await expectText(dashboard.standing, 'You lead at $10, your maximum is $50.');
+    await dashboard.page.evaluate(() => scrollTo(0, 0));
+    await expectEqual(() => countInSight(dashboard.standing), 1);
+    await dashboard.inspect('maximum-stands');
+    await gavel.placeBid(id, 'rob', 60);
+    await expectText(dashboard.standing, /^Outbid: rob leads/);
+    await expectEqual(() => countInSight(dashboard.standing), 1);
+    await expectWhole(dashboard, 'outbid');
+  }, { viewport, newContext: true });
 
 scenario('an older browser gets a message in place of the page', async (dashboard) => {
   await expectText(dashboard.page.locator('body'), /^This browser is too old .* Safari 15\.4.*$/);

@@ -8,10 +8,10 @@ import { element, setData, setText } from '../../parts/element.js';
 import { fold } from '../../parts/fold.js';
 import { unitWords } from '../../parts/live_words.js';
 import { notesOf, worthOf } from '../../parts/lot_notes.js';
+import { publishHeight } from '../../parts/published_height.js';
 import { hashOf } from '../../parts/router.js';
 import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
 import { ShareLink } from '../../parts/share_link.js';
-import { standingWordOf } from '../../parts/standing.js';
 import { StandingStrip } from '../../parts/standing_strip.js';
 import { WatchButton } from '../../parts/watch_button.js';
 import { isOpen } from '../../state/auction.js';
@@ -119,7 +119,6 @@ class Parts {
   #end = element('p', { className: 'lot-end' });
   #watch;
   #standing;
-  #barStanding = element('strong', { className: 'badge bar-standing' });
   #price;
   #time;
   #bidForm;
@@ -127,6 +126,7 @@ class Parts {
   #actions;
   #selling;
   #bar;
+  #stopMeasuring;
   #description = element('p', { className: 'lot-description data' });
   #bids;
   #bidsPanel;
@@ -156,10 +156,12 @@ class Parts {
     this.#receipts = link(hashOf(['mine', 'bids'], { auction: id }), texts.lot.receipts);
     // Fixed to the lower edge of phones.
     this.#bar = element('div', { className: 'bid-bar' },
-      this.#price.root, this.#barStanding, this.#time.root, this.#bidForm.main, this.#bidForm.cost);
+      this.#standing.root, this.#price.root, this.#time.root, this.#bidForm.main,
+      this.#bidForm.cost);
+    this.#stopMeasuring = publishHeight(this.#bar, '--bid-bar-height');
     const title = element('h3', { className: 'visually-hidden', textContent: texts.bid.section });
     this.#sale = element('section', { className: 'sale' }, title,
-      this.#standing.root, this.#bar, this.#bidForm.root, this.#actions.buy, this.#seller.root,
+      this.#bar, this.#bidForm.root, this.#actions.buy, this.#seller.root,
       this.#selling.root, this.#actions.root);
     this.#details = element('div', { className: 'lot-details' },
       this.#description, this.#corrections.root,
@@ -202,11 +204,9 @@ class Parts {
     this.#watch.draw(auction);
     this.#gallery.draw(auction);
     const fees = feesOf(auction, this.#model.sales);
-    this.#standing.draw(auction, ownOffer(auction, this.#model.identity), fees,
-      this.#model.identity.consentIn(auction.sale_id) !== undefined);
-    const standing = this.#model.standings.of(auction);
-    setData(this.#barStanding, 'standing', standing ?? '');
-    setText(this.#barStanding, standing === null ? '' : standingWordOf(standing, auction));
+    const { identity, sales } = this.#model;
+    const paysOnline = identity.account !== null && Boolean(sales.find(auction.sale_id)?.takes_cards);
+    this.#standing.draw(auction, ownOffer(auction, identity), fees, paysOnline);
     this.#price.draw(auction);
     this.#time.draw(auction);
     this.#bidForm.draw(auction);
@@ -230,5 +230,6 @@ class Parts {
 
   close() {
     this.#bids.close();
+    this.#stopMeasuring();
   }
 }

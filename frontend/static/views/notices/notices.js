@@ -6,6 +6,7 @@ import { shortened } from '../../format/text.js';
 import { NOTICE_MS, NOTICES_SHOWN, NOTIFICATION_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
+import { publishHeight } from '../../parts/published_height.js';
 import { hashOf } from '../../parts/router.js';
 import { texts } from '../../texts/texts.js';
 
@@ -25,6 +26,10 @@ export class Notices {
   #lots = new Map(); // { kind, auction, words } by auction
   #notices = new Map(); // by kind, oldest first
   #notifiedAt = -Infinity;
+
+  constructor() {
+    publishHeight(document.querySelector('.masthead'), '--masthead-height');
+  }
 
   // kind: a key of TITLES. auction: { id, name }. It replaces the notice about the same auction.
   show(kind, auction, words) {

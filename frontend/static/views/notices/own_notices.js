@@ -9,7 +9,7 @@ import { NOTICES_REMEMBERED } from '../../limits.js';
 import { dueWords } from '../../parts/fee_words.js';
 import { hashOf } from '../../parts/router.js';
 import { displayName, NAME_PENDING } from '../../state/account_names.js';
-import { hasBids, isSold, winnerOf } from '../../state/auction.js';
+import { hasBids, isOpen, isSold, winnerOf } from '../../state/auction.js';
 import { texts } from '../../texts/texts.js';
 
 const NAME_SHOWN = 80;
@@ -69,7 +69,7 @@ export class OwnNotices {
     const auction = store.auction(id);
     const standing = auction === undefined ? null : standings.of(auction);
     if (kind === 'outbid' && standing === 'outbid') this.#showOutbid(auction);
-    if (standing === 'won' || standing === 'lost') this.#showEnd(auction, standing);
+    if (standing !== null && !isOpen(auction)) this.#showEnd(auction, standing);
   }
 
   #handleStanding(auction, before, after) {
