@@ -214,7 +214,6 @@ void CoordinatorService::begin_transaction(const std::shared_ptr<Call>& call) {
     for (const auto& name : names_) {
         const bool votes = absent_.count(name) == 0 || mutated("needs_every_participant");
         if (votes) transaction.participants.push_back(name);
-        if (!votes) transaction.added.erase(name);
     }
     calls_.emplace(transaction.id, call);
     message_logger("two_phase")
@@ -262,7 +261,7 @@ void CoordinatorService::finish(const Result& result) {
     const std::string names = names_in(result);
     bool lacks_added = false;
     for (const auto& name : result.names) {
-        if (added_.contains(name) && !mutated("silent_participant_is_left_out")) {
+        if (added_.contains(name)) {
             lacks_added = true;
             silence_.note_vote(name, false, scheduler_.now_us());
         } else if (name != record_owner_) {

@@ -7,7 +7,7 @@ gavel_program(simulate_server LIGHT
           live_cashier.cpp live_guests.cpp lot_watcher.cpp restoration.cpp saleroom.cpp installer.cpp
           giving_couple.cpp raised_check.cpp restored_orders.cpp time_faults.cpp blocked_leader.cpp
           seats/box_office.cpp seats/door_checks.cpp seats/restored_seats.cpp
-          seats/ticket_buyers.cpp
+          seats/ticket_buyers.cpp fraud_check.cpp
           ../planted_mutant.cpp ../seed_runner.cpp
   LINKS gavel_runner ${GAVEL_MALLOC})
 

@@ -116,7 +116,7 @@ std::unique_ptr<Write> Client::make_write() {
     auto& auction = known[known.size() - 1 - static_cast<std::size_t>(queue.random(in_use))];
     write->auction_id = auction.id;
     write->target = "/api/auctions/" + auction.id;
-    // A close by two-phase commit locks its auction.
+    // A close by a coordinator of release 0.7 locks its auction.
     if (queue.happens(needs_coordinators(world_.bug()) ? 0.15 : 0.04)) {
         // An account can close only its own auctions.
         if (account_ != nullptr && !own_auction_.empty()) write->auction_id = own_auction_;
@@ -282,6 +282,8 @@ void Client::finish(Write& write, const Response& answer) {
         }
         shared.acknowledged = std::max(shared.acknowledged, write.index);
     }
+    // A veto is not stored under the key, so a repetition is decided anew.
+    if (answer.headers.find("Gavel-Error") == "vetoed") return;
     if (write.key.empty() || !world_.queue().happens(0.15)) return;
     host_.loop().call_after_ms(world_.queue().between(100, 20'000),
                                [this, &write] { repeat(write); });

@@ -45,6 +45,8 @@ const char* name_of(Check check) {
                                      "members_stay",
                                      "ids_are_unique",
                                      "restores_wait",
+                                     "vetoes_hold",
+                                     "decisions_arrive",
                                      "deterministic"};
     static_assert(std::size(names) == static_cast<std::size_t>(Check::count_));
     return names[static_cast<int>(check)];
@@ -112,6 +114,8 @@ constexpr struct {
     {"corrections_redate_gifts", 1},
     {"hammers_open_secrets", 1},
     {"needs_every_participant", 2},
+    {"edits_need_no_vote", 1},
+    {"abort_is_sent_once", 1},
     {"change_without_majority", 34},
     {"forgets_acknowledged", 15},
     {"promotes_in_order", 42},
@@ -147,10 +151,19 @@ bool needs_accounts(PlantedBug bug) {
 }
 
 bool needs_coordinators(PlantedBug bug) {
+    return needs_prepares(bug) || needs_added_participant(bug) ||
+           bug == PlantedBug::needs_every_participant;
+}
+
+bool needs_added_participant(PlantedBug bug) {
+    return bug == PlantedBug::edits_need_no_vote || bug == PlantedBug::abort_is_sent_once;
+}
+
+bool needs_prepares(PlantedBug bug) {
     using Bug = PlantedBug;
     return bug == Bug::lock_forgets_condition || bug == Bug::lock_outlives_deadline ||
            bug == Bug::key_is_free_until_commit || bug == Bug::late_commit_succeeds ||
-           bug == Bug::locks_are_waited_out || bug == Bug::needs_every_participant;
+           bug == Bug::locks_are_waited_out;
 }
 
 bool needs_restores(PlantedBug bug) {
@@ -251,6 +264,8 @@ bool breaks(PlantedBug bug, Check check) {
         case PlantedBug::change_without_majority:
         case PlantedBug::uncalled_leader_stays:
         case PlantedBug::needs_every_participant: return check == Check::progress;
+        case PlantedBug::edits_need_no_vote: return check == Check::vetoes_hold;
+        case PlantedBug::abort_is_sent_once: return check == Check::decisions_arrive;
         case PlantedBug::forgets_acknowledged:
         case PlantedBug::promotes_in_order:
         case PlantedBug::runs_on_removed: return check == Check::membership_changes;

@@ -48,8 +48,10 @@ enum class Check : std::uint8_t {
     membership_changes,     // nodes join and leave on request; a node with an old disk ends
     members_stay,           // no healthy member ends by itself
     ids_are_unique,         // also after restores, no number or id names two things
-    restores_wait,  // until its confirmation, a restored house ends, sells and certifies nothing
-    deterministic,  // the same seed gives the same run
+    restores_wait,     // until its confirmation, a restored house ends, sells and certifies nothing
+    vetoes_hold,       // no lot is created, edited or closed without the added participant's vote
+    decisions_arrive,  // the added participant learns each decision, as the log has it
+    deterministic,     // the same seed gives the same run
     count_,
 };
 const char* name_of(Check check);
@@ -119,6 +121,8 @@ enum class PlantedBug : std::uint8_t {
     hammers_open_secrets,          // secrets_wait
     // In two-phase commit:
     needs_every_participant,  // a participant that does not answer is not left out: progress
+    edits_need_no_vote,       // vetoes_hold
+    abort_is_sent_once,       // decisions_arrive
     // In Raft:
     change_without_majority,  // a member that the majority needs is removed: progress
     forgets_acknowledged,     // a follower with an older copy of its disk continues:
@@ -144,6 +148,9 @@ std::uint64_t quick_seed_of(PlantedBug bug);
 // The bug can occur only in a world with accounts, or with coordinators of two-phase commit.
 bool needs_accounts(PlantedBug bug);
 bool needs_coordinators(PlantedBug bug);
+// The same for coordinators of release 0.7, and for an added participant.
+bool needs_prepares(PlantedBug bug);
+bool needs_added_participant(PlantedBug bug);
 // The same for restores, for sales, for a live sale, and for a log in a database.
 bool needs_restores(PlantedBug bug);
 bool needs_sales(PlantedBug bug);

@@ -20,7 +20,6 @@
 namespace gavel::server_simulation {
 namespace {
 
-constexpr const char* cluster_secret = "the secret of a simulated cluster";
 constexpr std::int64_t answer_limit_us = 10 * World::second_us;
 // After the faults. A coordinator waits up to 2 s for a participant that does not answer, and then
 // repeats the transaction without it.
@@ -129,14 +128,17 @@ void Node::start() {
     if (has_log()) note_clock_at_start(world_, machine_);
     host_ = std::make_unique<SimHost>(world_.queue(), world_.network(), machine_);
     try {
-        process_ = std::make_unique<Process>(
-            *host_, read_settings(environment_, world_, name()), [this, life](int status) {
-                world_.trace(name() + " ends with " + std::to_string(status));
-                // Not now: the process is still running.
-                world_.script().after(1, [this, life, status] {
-                    if (life == lives_) ended(status);
-                });
+        Settings settings = read_settings(environment_, world_, name());
+        settings.coordinator.connect_added = [this](const std::string&) {
+            return host_->connect(ServiceURL::parse(FraudCheck::url));
+        };
+        process_ = std::make_unique<Process>(*host_, std::move(settings), [this, life](int status) {
+            world_.trace(name() + " ends with " + std::to_string(status));
+            // Not now: the process is still running.
+            world_.script().after(1, [this, life, status] {
+                if (life == lives_) ended(status);
             });
+        });
         world_.trace(name() + " has started");
     } catch (const std::exception& error) {
         world_.trace(name() + " cannot start: " + error.what());
@@ -193,7 +195,13 @@ World::World(std::uint64_t seed, PlantedBug bug, bool trace)
       log_is_in_database_(needs_database(bug) || (bug == PlantedBug::none && seed % 5 == 0)),
       replaces_cluster_(bug == PlantedBug::refuses_new_leaders ||
                         (bug == PlantedBug::none && seed % 3 == 0)),
-      restores_backups_(needs_restores(bug) || (bug == PlantedBug::none && seed % 3 == 1)) {
+      restores_backups_(needs_restores(bug) || (bug == PlantedBug::none && seed % 3 == 1)),
+      has_added_participant_(needs_added_participant(bug) ||
+                             (bug == PlantedBug::none && seed % 11 == 7)),
+      older_coordinators_(needs_prepares(bug) ? 2
+                          : bug == PlantedBug::none && !has_added_participant_ && seed % 4 == 1
+                              ? 1
+                              : 0) {
     if (trace_) network_.on_message([this](const std::string& what) { this->trace(what); });
     network_.watch_answers([this](const std::string& machine, const JSONRequestHandler& handler,
                                   const std::string& target, int status, std::int64_t us) {
@@ -294,7 +302,8 @@ void World::build() {
     for (const auto& node : auction_nodes_) urls.push_back(url(node));
     shared["AUCTION_SERVICE_URL"] = joined(urls, ',');
     std::vector<std::string> coordinators;
-    if (queue_.happens(0.25) || needs_coordinators(bug_)) coordinators = {"t1", "t2"};
+    if (queue_.happens(0.25) || needs_coordinators(bug_) || has_added_participant_)
+        coordinators = {"t1", "t2"};
     const bool votes_are_slow = queue_.happens(0.3);
     has_coordinators_ = !coordinators.empty();
     loses_participant_ = has_coordinators_ && !votes_are_slow;
@@ -342,7 +351,13 @@ void World::build() {
         node["PARTICIPANTS"] = "auction_service=" + joined(urls, '|') +
                                ",bidding_service=http://b1:8002,history_service=http://h1:8003,"
                                "notifier_service=http://n1:8004";
+        if (has_added_participant_) {
+            node["PARTICIPANTS"] += std::string(",") + FraudCheck::name + '=' + FraudCheck::url;
+        }
         add_node(name, node);
+        if (name.back() - '0' <= older_coordinators_) {
+            nodes_.back()->machine().wrap_client = as_of_release_0_7;
+        }
     }
     for (int i = 1; i <= client_count; ++i) clients_.push_back(std::make_unique<Client>(*this, i));
     for (int i = 1; i <= subscriber_count; ++i) {
@@ -358,6 +373,7 @@ std::optional<Finding> World::run() {
         mail_server_.begin();
         if (bug_ == PlantedBug::none) installer_.begin();
     }
+    if (has_added_participant_) fraud_check_.begin();
     for (const auto& client : clients_) client->start();
     for (const auto& subscriber : subscribers_) subscriber->start();
     lot_watcher_ = std::make_unique<LotWatcher>(*this, 1);
@@ -424,6 +440,7 @@ std::optional<Finding> World::run() {
     if (!finding_) lot_watcher_->check();
     if (!finding_) box_office_.check();
     if (!finding_) check_raised(*this, auction_nodes_.front());
+    if (!finding_ && has_added_participant_) fraud_check_.check();
     if (!finding_ && has_coordinators_) check_abandoned_transaction(*this);
     const bool may_block = bug_ == PlantedBug::uncalled_leader_stays ||
                            (bug_ == PlantedBug::none && !restores_backups_);
@@ -464,7 +481,19 @@ void World::send(const std::string& authority, ServiceRequest request,
     if (link == nullptr) link = operator_host_.connect(ServiceURL::parse(url(authority)));
     request.headers.set(cluster_token_header, cluster_secret);
     if (!request.caller.has_credential()) request.caller.is_house = true;
-    link->send(std::move(request), std::move(callback));
+    if (!has_added_participant_) return link->send(std::move(request), std::move(callback));
+    link->send(request, [this, request, callback](ServiceResult result) mutable {
+        const bool needs_votes =
+            result.ok() && result.response.headers.find(error_header) == "needs_transaction";
+        if (!needs_votes) return callback(std::move(result));
+        request.body = json_text(nlohmann::json{{"kind", "write"},
+                                                {"method", request.method},
+                                                {"path", request.target},
+                                                {"body", request.body}});
+        request.method = "POST";
+        request.target = "/transactions";
+        send(queue_.happens(0.5) ? "t1:9100" : "t2:9100", std::move(request), callback);
+    });
 }
 
 std::optional<Response> World::ask(const std::string& authority, const std::string& target,

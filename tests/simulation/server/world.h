@@ -17,6 +17,7 @@
 #include "tests/simulation/server/doorkeeper.h"
 #include "tests/simulation/server/event_queue.h"
 #include "tests/simulation/server/findings.h"
+#include "tests/simulation/server/fraud_check.h"
 #include "tests/simulation/server/installer.h"
 #include "tests/simulation/server/lot_watcher.h"
 #include "tests/simulation/server/operator.h"
@@ -100,6 +101,7 @@ class Node {
     void set(const std::string& setting, const std::string& value) {
         environment_[setting] = value;
     }
+    const std::string& setting(const std::string& name) const { return environment_.at(name); }
     bool has_log() const {
         if (!environment_.contains("SERVICE")) return true;
         const std::string& service = environment_.at("SERVICE");
@@ -193,10 +195,12 @@ class World {
     void add_joining_node(const std::string& name, const std::string& member_url);
     // The checks send no further requests to this node.
     void remove_auction_node(const std::string& name);
-    // Sends the request as another service does; its caller is the house unless it has one.
+    // Sends the request as another service does; its caller is the house unless it has one. Like a
+    // gateway, it repeats a write at a coordinator if the added participant must vote on it.
     void send(const std::string& authority, ServiceRequest request,
               ServiceClient::Callback callback);
 
+    static constexpr const char* cluster_secret = "the secret of a simulated cluster";
     static constexpr std::int64_t second_us = 1'000'000;
     static constexpr std::int64_t healed_us = 90 * second_us;
     // By then the servers have recovered from the faults.
@@ -225,6 +229,8 @@ class World {
     bool log_is_in_database_ = false;
     const bool replaces_cluster_;
     const bool restores_backups_;
+    const bool has_added_participant_;
+    const int older_coordinators_;  // how many of them behave as in release 0.7
     SimMailServer mail_server_{*this};
     SimStripe stripe_{*this};
     SimThread script_{queue_};
@@ -259,6 +265,7 @@ class World {
     Twins twins_{*this};
     Installer installer_{*this};
     TimeFaults time_faults_{*this};
+    FraudCheck fraud_check_{*this};
 };
 
 }  // namespace gavel::server_simulation

@@ -26,6 +26,11 @@ constexpr const char* known_bugs[] = {
     "unknown_reported_as_abort",  // the client gets an abort for a commit without answer
     "lock_outlives_deadline",     // a transaction without a decision is never aborted
     "key_is_free_until_commit",   // a key may be used twice while its transaction is undecided
+    "commit_after_deadline",      // a commit without a prepare is never too late
+    "commit_after_edit",          // the votes still count after an edit of the auction
+    "replay_is_commit",           // the second transaction with one key is committed too
+    "added_is_asked_first",       // an added participant is asked before the log has PENDING
+    "abort_is_sent_once",         // nobody repeats an abort for an added participant
 };
 
 int explore() {

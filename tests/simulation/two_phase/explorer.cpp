@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/limits.h"
+#include "services/auction/book/decisions/transactions.h"
 
 namespace gavel::two_phase::simulation {
 namespace {
@@ -43,11 +44,16 @@ std::string id_of(std::size_t request) {
     return "t" + std::to_string(request + 1);
 }
 
+std::size_t request_of(const Message& message) {
+    return static_cast<std::size_t>(message.id[1] - '1');
+}
+
 // Everything that later steps depend on.
 std::string summary_of(const AuctionBook& book, std::size_t requests) {
     std::string text = "at " + std::to_string(book.time_us()) + "\n";
     for (const auto& auction : book.auctions()) {
-        text += "auction " + std::to_string(static_cast<int>(auction->status)) + "\n";
+        text += "auction " + std::to_string(static_cast<int>(auction->status)) +
+                (auction::edit_count(*auction) > 0 ? " edited\n" : "\n");
     }
     for (std::size_t request = 0; request < requests; ++request) {
         const auto* entry = book.transactions().find(id_of(request));
@@ -57,6 +63,10 @@ std::string summary_of(const AuctionBook& book, std::size_t requests) {
         if (entry->state == RecordState::prepared) {
             text += " until " + std::to_string(entry->deadline_us);
         }
+        if (entry->has_added_participants) text += " begun";
+        const bool is_late = entry->state == RecordState::committed && entry->fingerprint == 0 &&
+                             entry->decided_us > entry->deadline_us;
+        if (is_late) text += " late";
         text += "\n";
     }
     return text;
@@ -69,6 +79,13 @@ std::vector<Scenario> Scenario::all() {
         {"three participants", 3, 1, false, false, 1, 2},
         {"two requests close one auction", 2, 2, false, false, 2, 1},
         {"a request repeated at another coordinator", 2, 2, true, true, 2, 1},
+        {"one round: three participants", 3, 1, false, false, 1, 2, Vote::memory},
+        {"one round: an edit during a close", 2, 1, false, false, 1, 2, Vote::memory, true},
+        {"one round: two requests close one auction", 2, 2, false, false, 2, 1, Vote::memory},
+        {"one round: a request repeated at another coordinator", 2, 2, true, true, 2, 1,
+         Vote::memory},
+        {"an added participant", 3, 1, false, false, 1, 2, Vote::begin},
+        {"an added participant, and a repeated request", 2, 1, true, true, 2, 1, Vote::begin},
     };
 }
 
@@ -77,6 +94,7 @@ Explorer::Explorer(const Scenario& scenario, std::uint64_t max_states)
     for (std::size_t i = 1; i < scenario.participants; ++i) {
         participants_.push_back("p" + std::to_string(i));
     }
+    if (scenario.vote == Scenario::Vote::begin) added_.insert(participants_.back());
 }
 
 Explorer::Result Explorer::run() {
@@ -122,6 +140,7 @@ StateSet::Hash Explorer::State::hash() const {
     hasher.add((std::uint64_t{book} << 32) | (std::uint64_t{begun} << 16) |
                (std::uint64_t{time} << 8) | crashes);
     for (const auto number : coordinators) hasher.add(number);
+    for (const auto ballot : ballots) hasher.add(ballot);
     for (const auto word : sent) hasher.add(word);
     return hasher.hash();
 }
@@ -149,6 +168,7 @@ std::vector<Explorer::Event> Explorer::events_of(const State& state) const {
         if (state.crashes < scenario_.max_crashes) events.push_back({Action::crash, i, 0});
     }
     events.push_back({Action::expire, 0, 0});
+    if (scenario_.edits && !is_edited(state)) events.push_back({Action::edit, 0, 0});
     if (state.time < last_time) events.push_back({Action::time_passes, 0, 0});
     return events;
 }
@@ -173,14 +193,19 @@ void Explorer::apply(const Event& event, State& state) {
         case Action::crash: ++state.crashes; [[fallthrough]];
         case Action::tick:
         case Action::take_over: coordinator(event.actor); return;
+        case Action::expire:
+        case Action::edit: state.book = book_step(event, state.book, state.time, 0).node; return;
         default: break;
     }
     const Message& message = packets_.at(event.packet).message;
-    const bool is_for_book = event.action == Action::expire ||
-                             (event.action != Action::lose && message.to == record_owner);
-    if (is_for_book) {
+    if (event.action != Action::lose && message.to == record_owner) {
         if (event.action == Action::refuse) return;  // the vote follows from the book
-        const Step& step = book_step(event, state.book, state.time);
+        std::uint8_t& ballot = state.ballots.at(request_of(message));
+        if (message.type == MessageType::vote_request && ballot == 0 &&
+            scenario_.vote != Scenario::Vote::prepare) {
+            ballot = static_cast<std::uint8_t>(1 + 2 * state.time + (is_edited(state) ? 1 : 0));
+        }
+        const Step& step = book_step(event, state.book, state.time, ballot);
         state.book = step.node;
         sends(step);
     } else if (event.action == Action::lose || message.to[0] == 'c') {
@@ -219,7 +244,10 @@ const Explorer::Step& Explorer::coordinator_step(const Event& event, Number node
         default: {
             const auto records = AuctionBook::deserialize(*books_.at(state.book).bytes);
             for (const auto& [id, entry] : records.transactions().unfinished(100)) {
-                coordinator.take_over({id, entry->details.participants});
+                const bool commits = entry->state == RecordState::committed;
+                coordinator.take_over(
+                    {id, entry->details.participants, added_},
+                    commits ? MessageType::global_commit : MessageType::global_abort);
             }
         }
     }
@@ -240,8 +268,9 @@ const Explorer::Step& Explorer::coordinator_step(const Event& event, Number node
     return steps_.emplace(key, std::move(made)).first->second;
 }
 
-const Explorer::Step& Explorer::book_step(const Event& event, Number node, std::uint8_t time) {
-    const auto key = key_of(event, node, time, 0);
+const Explorer::Step& Explorer::book_step(const Event& event, Number node, std::uint8_t time,
+                                          std::uint8_t ballot) {
+    const auto key = key_of(event, node, time, ballot);
     if (const auto known = steps_.find(key); known != steps_.end()) return known->second;
     AuctionBook book = AuctionBook::deserialize(*books_.at(node).bytes);
     Step made;
@@ -249,9 +278,14 @@ const Explorer::Step& Explorer::book_step(const Event& event, Number node, std::
         for (const auto& id : book.transactions().overdue(now_us(time), 100)) {
             book.apply(stamped(auction::AbortTransaction{id}, time), book.last_index() + 1);
         }
+    } else if (event.action == Action::edit) {
+        book.apply(stamped(auction::EditAuction{auction_, "Vase"}, time), book.last_index() + 1);
     } else {
+        const Message& message = packets_.at(event.packet).message;
         Packet packet;
-        packet.message = ask_book(book, packets_.at(event.packet).message, time);
+        packet.message = ballot != 0 && message.type != MessageType::finished
+                             ? ask_with_ballot(book, message, time, ballot)
+                             : ask_book(book, message, time);
         if (!packet.message.to.empty()) made.sent.push_back(number_of(std::move(packet)));
     }
     made.node = number_of(book);
@@ -310,6 +344,50 @@ Message Explorer::ask_book(AuctionBook& book, const Message& message, std::uint8
     return answer;
 }
 
+// The same as the auction service's BallotBox answers.
+Message Explorer::ask_with_ballot(AuctionBook& book, const Message& message, std::uint8_t time,
+                                  std::uint8_t ballot) const {
+    Command write = stamped(auction::CloseAuction{auction_}, time);
+    if (scenario_.creates) write.action = new_auction();
+    write.idempotency = auction::IdempotencyKey{"", scenario_.one_key ? "k" : message.id, 1};
+    const std::int64_t began_us = now_us(static_cast<std::uint8_t>((ballot - 1) / 2));
+    const auction::Ballot voted{
+        .transaction = message.id,
+        .kind = auction::voted_kind(write.action).value_or(auction::Ballot::Kind::close),
+        .lot = auction_,
+        .participants = participants_,
+        .began_us = began_us,
+        .deadline_us = began_us + time_step_us / 2,
+        .edits = (ballot - 1U) % 2,
+        .key_hash = auction::TransactionTable::key_hash(write)};
+    const auto apply = [&book](const Command& command) {
+        return book.apply(command, book.last_index() + 1).outcome.code;
+    };
+    Message answer;
+    answer.from = record_owner;
+    answer.to = message.from;
+    answer.id = message.id;
+    if (message.type == MessageType::vote_request) {
+        const bool agrees = !book.first_outcome(write) &&
+                            (added_.empty() || apply(stamped(auction::BeginTransaction{voted},
+                                                             time)) == OutcomeCode::prepared);
+        answer.type = agrees ? MessageType::vote_commit : MessageType::vote_abort;
+    } else if (message.type == MessageType::global_commit) {
+        write.ballot = voted;
+        apply(write);
+        const bool commits = book.transactions().find(message.id)->state == RecordState::committed;
+        answer.type = commits ? MessageType::acknowledgement : MessageType::global_abort;
+    } else {
+        apply(stamped(auction::AbortTransaction{.transaction = message.id, .ballot = voted}, time));
+        answer.type = MessageType::acknowledgement;
+    }
+    return answer;
+}
+
+bool Explorer::is_edited(const State& state) const {
+    return books_.at(state.book).summary.find(" edited") != std::string::npos;
+}
+
 Explorer::Number Explorer::number_of(const AuctionBook& book) {
     return books_.number_of({summary_of(book, scenario_.requests),
                              std::make_shared<const std::string>(book.serialize())});
@@ -326,7 +404,7 @@ std::uint16_t Explorer::number_of(Packet packet) {
 }
 
 Transaction Explorer::transaction_of(std::size_t request) const {
-    return {id_of(request), participants_};
+    return {id_of(request), participants_, added_};
 }
 
 // ---- rules -------------------------------------------------------------------------------------
@@ -340,6 +418,8 @@ std::optional<std::string> Explorer::broken_rule(const State& state) const {
         ++made;
     }
     if (scenario_.one_key && made > 1) return "a repeated request took effect twice";
+    if (book.find(" late") != std::string::npos) return "a commit took effect after its deadline";
+    std::size_t commits = 0;
     for (std::size_t request = 0; request < scenario_.requests; ++request) {
         const Transaction transaction = transaction_of(request);
         const std::string& id = transaction.id;
@@ -348,6 +428,14 @@ std::optional<std::string> Explorer::broken_rule(const State& state) const {
         const bool committed = ("\n" + book).find(committed_text) != std::string::npos;
         const bool finished =
             book.find(committed_text.substr(1) + " finished") != std::string::npos;
+        const bool is_known = book.find("\n" + id + " ") != std::string::npos;
+        const auto aborted_text = id + " " + std::to_string(static_cast<int>(RecordState::aborted));
+        const bool abort_is_finished = book.find(aborted_text + " finished") != std::string::npos;
+        // All requests of a scenario have one key, or close one auction.
+        if (committed && ++commits > 1) return "two transactions are committed for one effect";
+        if (committed && is_edited(state) && state.ballots.at(request) % 2 == 1) {
+            return id + ": the auction was edited between the vote and the commit";
+        }
         std::set<std::string> agreed;
         std::set<std::string> acknowledged;
         for (std::size_t number = 0; number < packets_.size(); ++number) {
@@ -375,11 +463,18 @@ std::optional<std::string> Explorer::broken_rule(const State& state) const {
             if (message.type == MessageType::global_abort && committed) {
                 return id + ": an abort is sent after a commit";
             }
+            if (message.type == MessageType::vote_request && added_.contains(message.to) &&
+                !is_known) {
+                return id + ": an added participant is asked before the log has the transaction";
+            }
             if (message.type == MessageType::vote_commit) agreed.insert(message.from);
             if (message.type == MessageType::acknowledgement) acknowledged.insert(message.from);
         }
         if (committed && agreed.size() < participants_.size()) {
             return id + ": COMMIT was decided without the vote of every participant";
+        }
+        if (abort_is_finished && !std::ranges::includes(acknowledged, added_)) {
+            return id + ": finished before the added participant has acknowledged the abort";
         }
         if (finished && acknowledged.size() < participants_.size()) {
             return id + ": finished before every participant has acknowledged";
@@ -418,6 +513,11 @@ std::optional<std::string> Explorer::broken_progress(State state) {
     }
     const auto book = AuctionBook::deserialize(*books_.at(alone.book).bytes);
     if (!book.transactions().unfinished(1).empty()) return "a commit is never acknowledged by all";
+    for (const auto& [id, entry] : book.transactions().entries()) {
+        if (entry.has_added_participants && entry.details.finished_us == 0) {
+            return "an added participant never learns a decision";
+        }
+    }
     return std::nullopt;
 }
 
@@ -431,6 +531,7 @@ std::string Explorer::describe(const Event& event) const {
         case Action::crash: return name + " crashes and starts again";
         case Action::take_over: return name + " looks for unfinished commits";
         case Action::expire: return "the log's owner aborts overdue transactions";
+        case Action::edit: return "the auction is edited";
         case Action::time_passes: return "every deadline passes";
         default: break;
     }

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -25,6 +26,13 @@ struct Scenario {
     bool one_key = false;      // all requests have the same idempotency key
     std::size_t requests = 1;  // each at the next coordinator
     std::uint32_t max_crashes = 2;
+    enum class Vote : std::uint8_t {
+        prepare,  // as while a process of release 0.7 remains
+        memory,   // one durable round
+        begin,    // the last participant is an added one
+    };
+    Vote vote = Vote::prepare;
+    bool edits = false;  // somebody may edit the auction once
 
     static std::vector<Scenario> all();
 };
@@ -56,7 +64,8 @@ class Numbered {
 // participants have no state, and may vote either way.
 //
 // From each state it also checks progress: if all coordinators fail, no lock may remain after its
-// deadline. If one runs and messages arrive, all participants must acknowledge every commit.
+// deadline. If one runs and messages arrive, all participants must acknowledge every commit, and
+// an added participant every abort of which it may have heard.
 class Explorer {
   public:
     struct Result {
@@ -95,6 +104,8 @@ class Explorer {
         std::uint8_t begun = 0;  // one bit for each request
         std::uint8_t time = 0;   // incremented when all deadlines pass
         std::uint8_t crashes = 0;
+        // For each request, the record owner's first vote: 0, or 1 + 2 * time + number of edits.
+        std::array<std::uint8_t, max_coordinators> ballots{};
         std::array<std::uint64_t, packet_words> sent{};
 
         StateSet::Hash hash() const;
@@ -110,6 +121,7 @@ class Explorer {
         take_over,    // a coordinator completes unacknowledged commits
         expire,       // the owner of the log aborts overdue transactions
         time_passes,  // all deadlines pass
+        edit,         // of the auction
     };
     struct Event {
         Action action = Action::begin;
@@ -121,15 +133,19 @@ class Explorer {
         Number node = 0;
         std::vector<std::uint16_t> sent;
     };
-    // The input of a step as one number. `book` is 0 if the step does not depend on it.
+    // The input of a step as one number. `book` is 0 if the step does not depend on it; for a step
+    // of the book it is the ballot.
     static std::uint64_t key_of(const Event& event, Number node, std::uint8_t time, Number book);
 
     std::vector<Event> events_of(const State& state) const;
     void apply(const Event& event, State& state);
     const Step& coordinator_step(const Event& event, Number node, const State& state);
-    const Step& book_step(const Event& event, Number node, std::uint8_t time);
+    const Step& book_step(const Event& event, Number node, std::uint8_t time, std::uint8_t ballot);
     const Step& participant_step(const Event& event);
     Message ask_book(auction::AuctionBook& book, const Message& message, std::uint8_t time) const;
+    Message ask_with_ballot(auction::AuctionBook& book, const Message& message, std::uint8_t time,
+                            std::uint8_t ballot) const;
+    bool is_edited(const State& state) const;
     Number number_of(const auction::AuctionBook& book);
     std::uint16_t number_of(Packet packet);
     Transaction transaction_of(std::size_t request) const;
@@ -145,6 +161,7 @@ class Explorer {
     const Scenario scenario_;
     const std::uint64_t max_states_;
     std::vector<std::string> participants_;
+    std::set<std::string> added_;
     auction::AuctionId auction_ = 0;  // the one to close
 
     Numbered<Book> books_;

@@ -81,10 +81,7 @@ std::optional<Outcome> TransactionTable::first_outcome(const Command& command) c
     if (command.ballot) {
         const Entry* const entry = find(command.ballot->transaction);
         if (entry == nullptr || entry->is_begun()) return std::nullopt;
-        if (entry->prepare) return contradiction(entry->vote);
-        Outcome outcome = entry->decided;
-        plant_late_commit(*entry, outcome);
-        return outcome;
+        return entry->prepare ? contradiction(entry->vote) : entry->decided;
     }
     if (const auto* begin = std::get_if<BeginTransaction>(&command.action)) {
         const Entry* const entry = find(begin->ballot.transaction);
