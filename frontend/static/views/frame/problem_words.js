@@ -50,6 +50,8 @@ export function wordsForProblem(problem) {
     data_replaced: [texts.health.dataReplaced({ name }), loss, DATA],
     node_data_replaced: [texts.health.nodeDataReplaced({ name }), texts.health.lessReserve, DATA],
     no_coordinator: [texts.health.noCoordinator, texts.health.withoutCoordinators, SERVICES],
+    participant_silent: [texts.health.participantSilent({ name }), texts.health.withoutParticipant,
+      ANY],
     service_lost: [texts.health.serviceLost({ name }), loss, SERVICES],
     service_not_ready: [texts.health.serviceNotReady({ name }), loss, SERVICES],
     node_lost: [texts.health.nodeLost({ name }), texts.health.lessReserve, NODES],

@@ -19,7 +19,9 @@ const STATES = {
   COMMIT: { words: texts.operators.committed, tone: 'good' },
   ABORT: { words: texts.operators.aborted, tone: 'bad' },
 };
-const KIND_WORDS = { create: texts.operators.create, close: texts.operators.close };
+const KIND_WORDS = {
+  create: texts.operators.create, edit: texts.operators.edit, close: texts.operators.close,
+};
 const VOTES = { commit: texts.operators.yes, abort: texts.operators.no };
 
 export class TransactionsPanel {
@@ -87,7 +89,7 @@ function factsOf({ id, kind, state, auction_id: lot, votes, acknowledged, reason
   if (reason && language === 'en') {
     facts.push([texts.operators.reason, dataText(shortened(String(reason), TEXT_SHOWN))]);
   }
-  if (lot && (kind === 'close' || state === 'COMMIT')) {
+  if (lot && (kind !== 'create' || state === 'COMMIT')) {
     facts.push([texts.operators.lot, element('a', {
       className: 'data', href: hashOf(['auctions', String(lot)]), textContent: name,
     })]);

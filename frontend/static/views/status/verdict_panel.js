@@ -49,7 +49,8 @@ function headlineOf(cluster) {
     return lacksLeader(cluster) ? texts.health.biddingStopped : texts.health.somethingFails;
   }
   const cause = problems[0]?.code;
-  return cause === 'no_coordinator' ? texts.health.onlyBidsWork : texts.health.biddingStopped;
+  const takesBids = cause === 'no_coordinator' || cause === 'participant_silent';
+  return takesBids ? texts.health.onlyBidsWork : texts.health.biddingStopped;
 }
 
 /** @param {Api.Cluster | null | undefined} cluster */
