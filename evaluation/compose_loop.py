@@ -28,7 +28,7 @@ from servers import Server, ServerError, wait_for
 
 ROOT = Path(__file__).resolve().parent.parent
 BUILT_EXECUTABLE = re.compile(r"--from=build \S+")
-PROXY = "services/runner/deploy/internet"  # docker-compose demands the folders of all profiles
+DEPLOY = "services/runner/deploy"  # docker-compose demands the folders of all profiles
 SETTLE_S = 1.2  # for the delayed messages and writes of the round before
 
 Round = Callable[[], Result]
@@ -48,9 +48,10 @@ def write_project(executable: str, folder: Path) -> None:
     subprocess.run(["strip", "-o", str(folder / "gavel"), executable], check=True)
     # An older executable may lack a service, whose restarts would disturb the measurement.
     project = (ROOT / "docker-compose.yml").read_text(encoding="utf-8")
+    project = project.replace(",${ADDED_PARTICIPANTS:-}", "")  # release 0.7 refuses the comma
     (folder / "docker-compose.yml").write_text(
         project.replace("restart: unless-stopped", 'restart: "no"'), encoding="utf-8")
-    shutil.copytree(ROOT / PROXY, folder / PROXY)
+    shutil.copytree(ROOT / DEPLOY, folder / DEPLOY)
 
 
 class Installation:

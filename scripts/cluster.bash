@@ -62,10 +62,17 @@ run_coordinator() {
     PARTICIPANTS+=,bidding_service=http://127.0.0.1:${port_of[bidding_service]}
     PARTICIPANTS+=,history_service=http://127.0.0.1:${port_of[history_service]}
     PARTICIPANTS+=,notifier_service=http://127.0.0.1:${port_of[notifier_service]}
+    PARTICIPANTS+=${FRAUD_CHECK_PORT:+,fraud_check=http://127.0.0.1:$FRAUD_CHECK_PORT}
+    PARTICIPANTS+=${ADDED_PARTICIPANTS:+,$ADDED_PARTICIPANTS}
     COORDINATOR_PORT=$(coordinator_port "$1")
     export PARTICIPANTS COORDINATOR_PORT SERVICE=two_phase_coordinator
     export COORDINATOR_NAME=coordinator_$1 DATA_DIR=$DATA_DIR/coordinator-$1
     exec "${launcher[@]}" "$build/gavel"
+}
+
+# Replaces this shell with the example of an added participant.
+run_fraud_check() {
+    PORT=$FRAUD_CHECK_PORT exec "${launcher[@]}" "${FRAUD_CHECK_BIN:-$build/fraud_check}"
 }
 
 # Replaces this shell with the node.
@@ -140,7 +147,7 @@ stop_cluster() {
         stop "${services[place]}"
         [[ ${services[place]} != gateway ]] || stop "${coordinators[@]/#/coordinator-}"
     done
-    stop "${nodes[@]/#/node-}"
+    stop fraud_check "${nodes[@]/#/node-}"
     rm -f "$logs"/*.pid
     trap - EXIT
     echo "stopped"
@@ -209,6 +216,7 @@ run_cluster() {
     for service in "${services[@]}"; do
         start "$service" run_service "$service"
     done
+    [[ -z ${FRAUD_CHECK_PORT-} ]] || start fraud_check run_fraud_check
     for number in "${coordinators[@]}"; do
         start "coordinator-$number" run_coordinator "$number"
     done

@@ -85,3 +85,4 @@ install(TARGETS gavel)
 # The example of an added participant, built by name or for the tests. It uses nothing of Gavel.
 gavel_program(fraud_check NONE SOURCES runner/deploy/fraud_check/fraud_check.cpp
   LINKS PkgConfig::cpp_httplib nlohmann_json::nlohmann_json spdlog::spdlog)
+target_include_directories(fraud_check PRIVATE ${PROJECT_SOURCE_DIR})  # for its combined source

@@ -327,7 +327,7 @@ std::vector<SettingRow> make_setting_table() {
          "services that vote, as in auction_service=http://auction_service:8001,...",
          {default_participants(), "all four services at their default URLs"}, read::participants});
     add({"PARTICIPANT_TOKENS", Service::two_phase_coordinator,
-         "secrets by which added participants recognise the coordinator, as in fraud_check=TOKEN,...",
+         "secrets that added participants get from the coordinator, as in fraud_check=TOKEN,...",
          none, read::participant_tokens});
     // clang-format on
     return rows;

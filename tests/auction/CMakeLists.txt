@@ -1,7 +1,7 @@
 gavel_compile_alone(event_feed_test.cpp rules_input_test.cpp auction_house_test.cpp auction_handler_test.cpp daily_heads_test.cpp archive_test.cpp)
 gavel_unit_test(auction_test
   SOURCES auction_book_test.cpp idempotency_test.cpp key_batches_test.cpp
-          transactions_test.cpp lock_queue_test.cpp command_test.cpp
+          transactions_test.cpp ballots_test.cpp lock_queue_test.cpp command_test.cpp
           auction_house_test.cpp event_feed_test.cpp
           auction_handler_test.cpp proof_answers_test.cpp receipt_answers_test.cpp refused_bids_test.cpp
           rules_input_test.cpp authorization_test.cpp accounts_handler_test.cpp

@@ -234,6 +234,10 @@ std::vector<Command> all_samples() {
     all.push_back({.action = SetClockOffset{5, start_us, true}});
     all.push_back({.action = GiveTimeBack{start_us, start_us - 1}});
     all.push_back({.action = MoveLot{7, -5}});
+    const Ballot ballot{"t-1", Ballot::Kind::close, 7, "Lamp", {"a", "b"}, 5, 6, 2, 9};
+    all.push_back({.action = BeginTransaction{ballot}});
+    all.push_back({.action = AbortTransaction{.transaction = "t-1", .ballot = ballot}});
+    all.push_back(with_key({.ballot = ballot, .action = CloseAuction{7}}, "k"));
     all.push_back(with_seed(create(proxy_rules(), 50)));
     all.push_back(with_seed(prepare("t-1", create(proxy_rules(), 50))));
     return all;

@@ -140,6 +140,15 @@ TEST_CASE("parts that wait for the log are problems only while the log works") {
           "down no_coordinator service_not_ready:history coordinator_lost:a state_unknown:mail");
 }
 
+TEST_CASE("a silent added participant is named, and stops writes if no coordinator reaches it") {
+    HealthFacts facts = facts_of_nodes("Lff");
+    facts.coordinators = {{"a", true, true}, {"b", true, true}};
+    facts.silent_participants = {{"fraud", 1}};
+    CHECK(verdict_on(facts) == "degraded participant_silent:fraud");
+    facts.silent_participants = {{"fraud", 2}};
+    CHECK(verdict_on(facts) == "down participant_silent:fraud");
+}
+
 TEST_CASE("the events have each change once, and no address for strangers") {
     HealthEvents events;
     for (const std::int64_t time : {1, 2}) {

@@ -214,6 +214,23 @@ TEST_CASE("while enough batches are under way, further requests wait for the nex
     CHECK(f.network.last().target == batch_target);
 }
 
+TEST_CASE("slow single requests delay the next ones no longer than slow batches do") {
+    Fixture f;
+    for (std::size_t i = 0; i < limits::max_batches_under_way; ++i) {
+        f.post("/later");
+        f.turn();
+    }
+    f.post("/next");
+    f.turn();
+    CHECK(f.sent() == limits::max_batches_under_way);
+    f.scheduler.advance_ms(limits::batch_patience_ms);
+    f.turn();
+    CHECK(f.network.last().target == "/next");
+    f.post("/third");
+    f.turn();
+    CHECK(f.network.last().target == "/third");
+}
+
 TEST_CASE("idempotent requests share no batch with others") {
     Fixture f;
     for (const bool idempotent : {true, true, false, false}) {
@@ -473,6 +490,7 @@ TEST_CASE("each request has its own time limit, also while it waits for a batch"
     f.network.answer(200, response_message(0, "0") + response_message(1, "1"));
     CHECK(f.results == Texts{"/quick failed 3", "/slow 200 1"});
     for (std::size_t i = 0; i < limits::max_batches_under_way; ++i) {
+        post("/stuck", 60'000);
         post("/stuck", 60'000);
         f.turn();
     }

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import itertools
 import re
 import shutil
 import subprocess
@@ -14,6 +15,7 @@ from harness.five_services import FiveServicesTest
 from harness.gavel_process import EXECUTABLE, OPERATOR, clean_environment
 from harness.images import image_file
 from harness.ledger import Ledger
+from harness.participant import Participant
 from harness.postgres import PostgresServer
 from harness.program import main
 from harness.raft_test import RaftTest
@@ -243,6 +245,62 @@ class From07(Upgrade, RaftTest):
 
     def test_this_class_tests_the_newest_format(self):
         self.assertEqual(format_of(EXECUTABLE), self.tested_format)
+
+    def test_transactions_take_two_rounds_until_the_nodes_and_the_coordinator_are_upgraded(self):
+        for coordinator_is_first in (True, False):
+            cluster = self.unstarted_cluster(3)
+            for node in cluster.nodes.values():
+                node.process.executable = self.previous
+            gavel = self.unstarted_platform(separate=True, coordinators=1, auctions=cluster.urls)
+            coordinator = gavel.processes["coordinator_1"]
+            coordinator.executable = self.previous
+            cluster.start()
+            gavel.start()
+            keys = (f"key {number}" for number in itertools.count())
+            created = []
+
+            def entries_of(path, body, key):
+                """1 if the entry that carries out the transaction is its first one, else 2."""
+                answer = wait_for(lambda: (one := gavel.call(
+                    "POST", path, body, {"Idempotency-Key": key})).status < 500 and one, 30, path)
+                self.assertLess(answer.status, 300, answer.text)
+                newest = next(one for one in gavel.transactions() if one["state"] == "COMMIT")
+                is_first = newest["position"] == int(answer.headers["gavel-index"])
+                return answer.json["auction"]["id"], 1 if is_first else 2
+
+            def rounds():
+                key = next(keys)
+                lot, of_create = entries_of("/api/auctions", self.body(key, {}), key)
+                created.append((key, lot))
+                return {of_create, entries_of(f"/api/auctions/{lot}/close", {}, key)[1]}
+
+            nodes = [node.process for node in cluster.nodes.values()]
+            for process in [coordinator, *nodes] if coordinator_is_first else [*nodes, coordinator]:
+                self.assertEqual(rounds(), {2})
+                upgrade(process)
+                cluster.wait_leader()
+                gavel.wait_ready()
+            wait_for(lambda: rounds() == {1}, 30, "one round is enough")
+            for key, lot in created:
+                self.assertEqual(entries_of("/api/auctions", self.body(key, {}), key)[0], lot)
+            self.assertEqual([one["status"] for one in gavel.auctions()], ["CLOSED"] * len(created))
+            wait_for(lambda: all(one["finished"] for one in gavel.transactions()), 15, "all finish")
+            cluster.wait_equal_books()
+            gavel.stop()
+
+    def test_an_added_participant_votes_only_when_all_nodes_are_upgraded(self):
+        cluster, _, old, _ = self.cluster_with_an_old_follower()
+        fraud = Participant()
+        self.addCleanup(fraud.close)
+        gavel = self.platform(separate=True, coordinators=1, auctions=cluster.urls)
+        coordinator = gavel.processes["coordinator_1"]
+        coordinator.environment["PARTICIPANTS"] += f",fraud={fraud.url}"
+        upgrade(coordinator)
+        self.assert_answer(gavel.call("POST", "/api/auctions", self.body("Lamp", {})), 503)
+        upgrade(old.process)
+        gavel.wait_ready(40)
+        gavel.create()
+        self.assertEqual([vote["action"]["kind"] for vote in fraud.votes()], ["create"])
 
     def test_ceilings_and_cover_entries_work_beside_an_old_node(self):
         cluster, leader, _, post = self.cluster_with_an_old_follower()

@@ -356,12 +356,27 @@ TEST_CASE("without settings a coordinator has the usual names and ports of the s
 
 TEST_CASE("the auction service is the first participant, and each one can have several nodes") {
     const auto participants =
-        read_coordinator({{"PARTICIPANTS", "b=http://b:1,auction_service=http://a:1|http://a:2"}})
+        read_coordinator(
+            {{"PARTICIPANTS", "bidding_service=http://b:1,auction_service=http://a:1|http://a:2"}})
             .participants;
     REQUIRE(participants.size() == 2);
     CHECK(participants[0].name == "auction_service");
     REQUIRE(participants[0].urls.size() == 2);
     CHECK(participants[0].urls[1].authority() == "a:2");
+}
+
+TEST_CASE("a participant that is none of the services is added, and can have a token") {
+    const char* const list = "auction_service=http://a:1,fraud=https://f.example/gavel,";
+    const auto added =
+        read_coordinator({{"PARTICIPANTS", list}, {"PARTICIPANT_TOKENS", "fraud=a=b"}}).added;
+    REQUIRE(added.size() == 1);
+    CHECK(added[0].url.https);
+    CHECK(added[0].url.target == "/gavel");
+    CHECK(added[0].token == "a=b");
+    const auto refusal = refusal_of(read_coordinator,
+                                    {{"PARTICIPANTS", list}, {"PARTICIPANT_TOKENS", "froud=hush"}});
+    CHECK(refusal.starts_with("PARTICIPANT_TOKENS"));
+    CHECK_FALSE(contains(refusal, "hush"));
 }
 
 TEST_CASE("an invalid list of participants is refused in one line with the reason") {
@@ -373,7 +388,8 @@ TEST_CASE("an invalid list of participants is refused in one line with the reaso
         {",", "has no ="},
         {"a=http://a:1,a=http://b:1", "a is listed twice"},
         {"a=http://a:1,b=http://a:1", "a:1 is listed twice"},
-        {"a=http://a:1|http://a:1", "\"http://a:1\" is listed twice"},
+        {"auction_service=http://a:1|http://a:1", "\"http://a:1\" is listed twice"},
+        {"a=http://a:1|http://b:1", "needs one URL"},
         {"a=http://a:1,coordinator=http://b:1", "the coordinator itself is not a participant"},
         {"two_phase_coordinator=http://b:1", "the coordinator itself is not a participant"},
         {"a=http://a:1", "auction_service is missing"},

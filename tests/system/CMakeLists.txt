@@ -63,7 +63,7 @@ endforeach()
 # The cases that these files mark with @extended are a second test, which is in a later tier.
 if(NOT GAVEL_SANITIZE)
   foreach(name access backup cluster_script evening mails networks off_site off_site_faults off_site_restore
-               package postgres postgres_restore postgres_settings publish raft_crashes raft_disks raft_members
+               package participants postgres postgres_restore postgres_settings publish raft_crashes raft_disks raft_members
                raft_partitions repetitions replaced_data restore_wait returning_machines scheduled_backups setup
                tls two_phase two_servers)
     set_property(TEST system_${name} APPEND PROPERTY ENVIRONMENT GAVEL_TEST_PART=main)
@@ -74,6 +74,13 @@ endif()
 
 set_tests_properties(system_package system_publish PROPERTIES TIMEOUT 900)  # each case boots a system
 set_tests_properties(system_replacement_drill PROPERTIES TIMEOUT 900)  # it starts 24 machines
+
+add_dependencies(basic_programs fraud_check)
+foreach(test system_participants system_cluster_script system_cluster_script_extended)
+  if(TEST ${test})
+    set_property(TEST ${test} APPEND PROPERTY ENVIRONMENT "FRAUD_CHECK_BIN=$<TARGET_FILE:fraud_check>")
+  endif()
+endforeach()
 
 # Sales through the book, for a comparison with Python's decimal.
 gavel_program(invoice_sums NONE SOURCES invoice_sums.cpp LINKS gavel_auction gavel_host ${GAVEL_MALLOC})

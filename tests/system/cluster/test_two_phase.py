@@ -155,6 +155,12 @@ class TwoPhase(TwoPhaseTest):
                 "Phase voting of Node coordinator_")
         wait_for(lambda: line in gavel.processes["history_service"].log(), 10, "it is in the log")
 
+    def test_one_log_entry_records_a_transaction_and_carries_it_out(self):
+        made = self.gavel.call("POST", "/api/auctions", LAMP)
+        closed = self.close(self.gavel, made.json["auction"]["id"])
+        self.assertEqual([one["position"] for one in self.gavel.transactions()[:2]],
+                         [int(answer.headers["gavel-index"]) for answer in (closed, made)])
+
     def test_a_close_needs_one_of_the_coordinators(self):
         gavel = self.gavel
         auction, other = gavel.create()["id"], gavel.create()["id"]
@@ -180,7 +186,7 @@ class Faults(TwoPhaseTest):
         gavel = self.platform()
         for vote_time_ms, status in ((1_000, 200), (20_000, 503)):
             auction = gavel.create()["id"]
-            # As a coordinator that never decides.
+            # As a coordinator of release 0.7 that never decides.
             locked = gavel.call("POST", "/two_phase/vote_request", {"transaction": {
                 "id": f"lock of {vote_time_ms} ms", "kind": "close", "auction_id": auction,
                 "vote_time_ms": vote_time_ms, "participants": ["auction_service"]}}, OPERATOR,

@@ -126,7 +126,7 @@ TEST_CASE("a commit that another coordinator did not complete is completed after
         const json record = {{"id", "t"}, {"decided", 10.0}, {"votes", votes}};
         return json_text(json({{"time", now}, {"transactions", json::array({record})}}));
     };
-    CHECK(test.auctions.last().target == "/transactions?unfinished=1&level=none");
+    CHECK(test.auctions.last().target == "/transactions?unfinished=1&added=1&level=none");
     test.auctions.answer(200, page(11));
     CHECK(test.history.requests().empty());
     test.scheduler.advance_ms(1'000);
@@ -147,7 +147,73 @@ TEST_CASE("an inquiry returns the decision in the record") {
     }
     const auto forgotten = ask(test.service, "POST", "/transactions/t/inquiry", "{}");
     test.auctions.answer(404, "{}");
-    CHECK(parse_json(forgotten->body())["decision"] == "abort");
+    CHECK(parse_json(forgotten->body())["decision"] == "unknown");
+}
+
+constexpr auto with_ballot = R"({"vote":"commit","ballot":"b","action":{"kind":"close"}})";
+
+TEST_CASE("after a vote from memory, the commit brings the ballot, the request and its key") {
+    Setup test;
+    const auto answer = test.close({{"Idempotency-Key", "k"}});
+    test.auctions.answer(200, with_ballot);
+    test.history.answer(200, agreed);
+    const auto commit = test.auctions.last();
+    CHECK(parse_json(commit.body)["ballot"] == "b");
+    CHECK(Setup::transaction_in(commit)["auction_id"] == "7");
+    CHECK(commit.headers.find("Idempotency-Key") == "k");
+    CHECK(commit.caller.is_house);
+    test.auctions.answer(500, "{}");  // decides nothing
+    test.service.start();
+    CHECK_FALSE(answer->arrived);
+    test.auctions.answer(409, R"({"error":"changed"})", {{"Gavel-Refusal", "412"}});
+    CHECK(answer->status() == 412);
+    CHECK(test.history.last().target == "/two_phase/global_abort");
+}
+
+// A coordinator with an added participant, which the auction service knows already.
+struct WithAdded {
+    gavel::testing::ManualScheduler scheduler;
+    FakeServiceClient auctions;
+    FakeServiceClient fraud;
+    CoordinatorService service{
+        scheduler, {"c", 2'000}, {{"auction_service", auctions}, {"fraud", fraud, true}}};
+
+    WithAdded() {
+        service.start();
+        fraud.answer(404, "");
+        auctions.answer(200,
+                        R"({"time":1,"transactions":[],"added_participants":{"c":["fraud"]}})");
+    }
+    auto close() {
+        auto answer = ask(service, "POST", "/transactions", R"({"kind":"close","auction_id":"7"})",
+                          {{caller_header, "house"}, {"Idempotency-Key", "k"}});
+        CHECK(fraud.waiting() == 0);
+        auctions.answer(200, with_ballot);
+        return answer;
+    }
+};
+
+TEST_CASE("an added participant sees the action, and the client gets its veto") {
+    WithAdded test;
+    const auto answer = test.close();
+    CHECK(Setup::transaction_in(test.fraud.last())["action"] == json({{"kind", "close"}}));
+    CHECK(test.fraud.last().headers.size() == 0);
+    test.fraud.answer(200, R"({"vote": "abort", "reason": "stolen"})");
+    CHECK(answer->status() == 409);
+    CHECK(parse_json(answer->body())["error"] == "stolen");
+    CHECK(test.fraud.last().target == "/two_phase/global_abort");
+}
+
+TEST_CASE("an added participant whose response is no vote is named, and not left out") {
+    for (const int status : {200, 401, 500}) {
+        WithAdded test;
+        const auto answer = test.close();
+        test.fraud.answer(status, R"({"vote": "yes"})");
+        CHECK(answer->status() == 503);
+        CHECK(answer->body().find("fraud did not answer") != std::string::npos);
+        CHECK(parse_json(ask(test.service, "GET", "/readyz")->body())["silent"] ==
+              json::array({"fraud"}));
+    }
 }
 
 TEST_CASE("an invalid request and a request without the cluster's secret are refused") {
