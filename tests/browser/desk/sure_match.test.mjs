@@ -90,6 +90,18 @@ test('at the desk', async (t) => {
     await tab.page.getByText('another event: Gala').waitFor();
   });
 
+  await t.test('a scanner that types a ticket’s address admits its party, at its own door only',
+    async () => {
+      const door = await room.visit('Cleo', 'clerk', at('door'));
+      await door.part('[name="search"]:focus').waitFor();
+      const scan = (hash) => door.type(`${new URL(hash, door.page.url())}\n`);
+      await scan(at(`door?party=${old.number}`, past));
+      await door.shows('.door-search', 'another event: Last year', 'door of Gala');
+      await scan(at(`door?party=${bill.number}`));
+      await door.shows('.door-search', 'Checked in: Roberta Halesworth');
+      assert.equal(await arrived(past), 0);
+    });
+
   await t.test('the checkout opens no bill for a loose match', async () => {
     const desk = await room.visit('Cleo', 'clerk', at('checkout'));
     await desk.shows('.party-list', 'Roberta');

@@ -18,7 +18,7 @@ import { PrintPanel } from '../printing/print_panel.js';
 import { SlipLinks } from '../printing/slip_links.js';
 import { askForSeat } from '../tickets/seat_dialog.js';
 import { arrivalOf, checkIn, expectedOf, hasArrived } from './check_in.js';
-import { chooseDoor, doorFor, otherEventNotice } from './own_door.js';
+import { chooseDoor, doorFor, otherEventNotice, ticketIn } from './own_door.js';
 import { OwnPaddles } from './own_paddles.js';
 import { PartyCard } from './party_card.js';
 import { PartySearch } from './party_search.js';
@@ -165,7 +165,13 @@ export class DoorPage {
       if (this.root.querySelector('[data-outcome="refused"]') !== null) return;
     }
     if (search !== this.#search.current || !(search.text || search.chosen)) return;
-    this.#checkIn(this.#search.isAnswered && !this.#card.root.hidden);
+    const ticket = ticketIn(search.text);
+    if (ticket === null || ticket.saleId === this.#sale.id) {
+      this.#checkIn(this.#search.isAnswered && !this.#card.root.hidden);
+    } else {
+      const query = { ticket_of: ticket.saleId, holder: ticket.party };
+      redirect(saleHash(this.#sale.id, 'door', query));
+    }
   }
 
   /** @param {boolean} usesCard false if the card may still show the result of earlier typing */

@@ -30,6 +30,15 @@ export function goToParty(saleId, party) {
 }
 
 /**
+ * The sale and the party of a ticket whose code a scanner has typed, or null for any other text.
+ * @param {string} text
+ */
+export function ticketIn(text) {
+  const [, saleId, party] = /#\/operators\/sales\/(\d+)\/door\?party=(\d+)$/i.exec(text) ?? [];
+  return party === undefined ? null : { saleId, party };
+}
+
+/**
  * The sale at whose door a ticket has been scanned. If the browser has worked at no door lately,
  * that is the ticket's sale, unless it is closed and another one is not.
  * @param {Model['sales']} sales

@@ -12,6 +12,7 @@ import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { findPeople, isSureMatch } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { keyOfParty, mark, partyName } from '../guest_fields/parties.js';
+import { ticketIn } from './own_door.js';
 import { marksOf, paddleSign } from './party_card.js';
 
 /** @typedef {import('../../connection/guests.js').Guest} Guest */
@@ -31,11 +32,13 @@ import { marksOf, paddleSign } from './party_card.js';
  * @returns {Promise<Api.Door & Matches>}
  */
 async function find(saleId, { text, chosen = '' }) {
-  if (/^\d+$/.test(chosen)) {
-    const door = await readDoor(saleId, { party: chosen });
+  const ticket = ticketIn(text);
+  const account = ticket?.saleId === saleId ? ticket.party : chosen;
+  if (/^\d+$/.test(account)) {
+    const door = await readDoor(saleId, { party: account });
     return { ...door, party: door.parties[0] ?? null, others: [] };
   }
-  if (text === '') {
+  if (text === '' || ticket !== null) {
     const { counts } = await readDoor(saleId, { limit: '1' });
     return { counts, parties: [], party: null, others: [] };
   }
