@@ -198,8 +198,8 @@ export const IMPORT_FILE_BYTES = 32 * 1024 * 1024;
 // Without its pictures; and rows times columns of one sheet.
 export const WORKBOOK_UNPACKED_BYTES = 48 * 1024 * 1024;
 export const WORKBOOK_CELLS = 5_000_000;
-// Lines with a misplaced quote, each of which costs a search through the rest of the file.
-export const QUOTE_REPAIRS = 100;
+// The choices that one question of the preview lists, and the answers that the browser keeps.
+export const IMPORT_TICKS = 300;
 export const IMPORT_ROWS_SHOWN = 200;
 export const LOTS_A_REQUEST = 200;
 export const LOTS_REQUEST_BYTES = 512 * 1024;

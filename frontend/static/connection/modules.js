@@ -8,7 +8,7 @@ import { onReconnect } from './reconnects.js';
 const RETRY_MS = 2_000;
 const MOST_FAILURES_WHILE_SERVED = 2;
 
-/** @typedef {'guests' | 'staff' | 'workbook'} Entry The name of a file in entries/. */
+/** @typedef {'csv_writer' | 'guests' | 'staff' | 'workbook'} Entry A file in entries/. */
 
 /** @type {Map<Entry, Promise<unknown>>} Those that are loaded or on their way. */
 const imports = new Map();

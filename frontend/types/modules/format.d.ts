@@ -18,7 +18,6 @@ declare module '*/csv.js' {
   const CSV_BEGIN: string;
   const FORMULA: RegExp;
   function csvLine(cells: unknown[]): string;
-  function textOfFile(bytes: Uint8Array): string;
 }
 
 declare module '*/dates.js' {

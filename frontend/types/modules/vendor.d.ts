@@ -1,14 +1,18 @@
 // The modules of static/vendor that have no JSDoc, as far as checked files use them.
 
 declare module '*/papaparse.js' {
-  type Parsed<Data> = { data: Data; errors: unknown[]; meta: { cursor: number } };
+  type Step = {
+    data: string[]; errors: { type: string }[]; meta: { cursor: number; delimiter: string };
+  };
   const papaparse: {
     parse(text: string, options: {
-      delimiter: string;
+      delimiter?: string;
+      delimitersToGuess: string[];
       newline: string;
-      quoteChar?: string;
-      step?: (line: Parsed<string[]>, parser: { abort(): void }) => void;
-    }): Parsed<string[][]>;
+      quoteChar: string;
+      skipEmptyLines: 'greedy';
+      step: (line: Step, parser: { abort(): void }) => void;
+    }): void;
   };
   export default papaparse;
 }

@@ -161,50 +161,59 @@ scenario('bids from a German spreadsheet keep names and amounts, and one answer 
       name: 'bids.csv', mimeType: 'text/csv', buffer: Buffer.from(text, 'latin1'),
     });
     await take('sep=;\r\nJörg Müller;72,50\r\nZoë;1.250\r\n');
+    await dashboard.bulkForm.getByRole('button', { name: /Windows-1252$/ }).click();
     await expectText(dashboard.bulkLines.nth(0), /^2\s+Jörg Müller\s+\$72\.50\s+Ready$/);
     await expectText(dashboard.bulkLines.nth(1), /^3\s+Zoë\s+\$1,250\.00\s+Ready$/);
     await take('Jörg;1.100\r\nZoë;1.250\r\n');
+    await dashboard.bulkForm.getByRole('button', { name: /Windows-1252$/ }).click();
     await expectText(dashboard.bulkLines.nth(1), /Did you mean/);
     await dashboard.bulkForm.getByRole('button', { name: '$1,100.00' }).click();
     await expectText(dashboard.bulkLines.nth(1), /^2\s+Zoë\s+\$1,250\.00\s+Ready$/);
     await expectCount(dashboard.bulkForm.getByRole('button', { name: /^\$/ }), 0);
   });
 
-test('CSV files are read in the encodings of spreadsheets', async () => {
-  const names = 'Jörg Müller;1\rZoë;2\rJosé;3';
-  const crlf = names.replaceAll('\r', '\r\n');
-  const utf16 = [...Buffer.from(crlf, 'utf16le')];
-  const files = {
-    'UTF-8': [...Buffer.from(crlf)],
-    'UTF-8 with a byte order mark': [0xef, 0xbb, 0xbf, ...Buffer.from(crlf)],
-    'UTF-16': [0xff, 0xfe, ...utf16],
-    'UTF-16, big-endian': [0xfe, 0xff, ...Buffer.from(utf16).swap16()],
-    'UTF-16 without a byte order mark': utf16,
-    'windows-1252': [...Buffer.from(crlf, 'latin1')],
-    'Mac Roman': [...macRoman(names)],
-    'Mac Roman with other line ends': [...macRoman(names.replaceAll('\r', '\n'))],
-  };
-  const read = await inPage(async (all) => {
-    const { textOfFile } = await import('/format/csv.js');
-    const { readCsv } = await import('/format/sheets/csv_lines.js');
-    return all.map((bytes) => (
-      readCsv(textOfFile(new Uint8Array(bytes))).lines.map(({ cells }) => cells)));
-  }, Object.values(files));
-  Object.keys(files).forEach((encoding, i) => assert.deepEqual(
-    read[i], [['Jörg Müller', '1'], ['Zoë', '2'], ['José', '3']], encoding));
+// What the page offers for each file: its text, or else its lines in each encoding.
+const readingsOf = (...files) => inPage(async (all) => {
+  const { readText } = await import('/format/file_text.js');
+  const { samplesOfEncodings } = await import('/format/sheets/encoding_samples.js');
+  return Promise.all(all.map(async (bytes) => {
+    const file = new Blob([new Uint8Array(bytes)]);
+    const samples = (await samplesOfEncodings(file)).map((one) => [one.encoding, one.lines]);
+    return { text: await readText(file), ...Object.fromEntries(samples) };
+  }));
+}, files.map((file) => [...file]));
 
-  const [polish] = await inPage(async (bytes) => {
-    const { textOfFile } = await import('/format/csv.js');
-    const { readCsv } = await import('/format/sheets/csv_lines.js');
-    return readCsv(textOfFile(new Uint8Array(bytes))).lines[0].cells;
-  }, [0xa3, ...Buffer.from('ukasz;5')], { languages: ['pl-PL'] }); // windows-1250
-  assert.equal(polish, 'Łukasz');
+test('UTF-8 and files with a byte order mark are read as they are', async () => {
+  const text = 'Jörg Müller;1\r\nO’Brien;2';
+  const utf16 = () => Buffer.from(`\ufeff${text}`, 'utf16le');
+  const read = await readingsOf(
+    Buffer.from(text), Buffer.from(`\ufeff${text}`), utf16(), utf16().swap16());
+  assert.deepEqual(read.map((one) => one.text), Array(4).fill(text));
 });
 
-function macRoman(text) {
-  const codes = { ö: 0x9a, ü: 0x9f, ë: 0x91, é: 0x8e };
-  return Buffer.from([...text].map((sign) => codes[sign] ?? sign.charCodeAt(0)));
-}
+test('another file is shown in each encoding, by lines that tell the encodings apart', async () => {
+  const [western, polish, mac, stray, russian, japanese, wide, picture] = await readingsOf(...[
+    'Name\nO\x92Brien,wine\x96tasting', 'Name\nM\xfcller\nAnn\n\xa3ukasz', 'Name\rJ\x9arg\rAnn',
+    'Name\nRen\xe9\nM\xc3\xbcller', 'Name\n\xc8\xe2\xe0\xed', 'Name\n\x93\x63\x92\x86',
+    'J\0\xf6\0\n\0', '\x89PNG\0\0\0\0',
+  ].map((bytes) => Buffer.from(bytes, 'latin1')));
+  assert.deepEqual([western['Windows-1252'], western.Macintosh, western['Windows-1250']],
+    [['O’Brien,wine–tasting'], ['OíBrien,wineñtasting'], undefined]);
+  assert.deepEqual([polish['Windows-1250'], polish['Windows-1252']],
+    [['Müller', 'Łukasz'], ['Müller', '£ukasz']]);
+  assert.deepEqual([mac.Macintosh, russian['Windows-1251'], japanese.Shift_JIS, wide['UTF-16LE']],
+    [['Jörg'], ['Иван'], ['田中'], ['Jö']]);
+  assert.deepEqual([stray['UTF-8'][0], stray['Windows-1252'][0]], ['Müller', 'MÃ¼ller']);
+  assert.deepEqual(Object.keys(picture), ['text']);
+});
+
+test('the entities of HTML are decoded once, and a link stays as it is', async () => {
+  assert.deepEqual(await inPage(async (all) => {
+    const { withoutHtml } = await import('/views/reading/html_text.js');
+    return all.map(withoutHtml);
+  }, ['<p>Caf&eacute;&nbsp;&Lstrok;</p><p>2 &lt; 3 &#x1F3BB;</p>', '&amp;lt; <unsigned> ?a&copy=1']),
+  ['Café Ł\n2 < 3 🎻', '&lt; <unsigned> ?a&copy=1']);
+});
 
 test('CSV files are written for the spreadsheets of the user’s country', async () => {
   for (const [languages, line] of [

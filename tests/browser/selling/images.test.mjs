@@ -218,6 +218,17 @@ scenario('an SVG file becomes a picture, and a light one gets a dark ground',
     }
   });
 
+scenario('an SVG file is refused only if words that it draws are not UTF-8', async (dashboard) => {
+  await dashboard.go('#/sell');
+  await choose(dashboard, ...['<!-- Grün -->', '<text y="20">Grün</text>'].map((content) => ({
+    name: 'logo.svg', mimeType: 'image/svg+xml',
+    buffer: Buffer.from(`<svg viewBox="0 0 90 30"><rect width="9" height="9"/>${content}</svg>`,
+      'latin1'),
+  })));
+  await expectCount(tiles(dashboard, 'done'), 1, 20_000 * SLOWNESS);
+  await expectCount(tiles(dashboard, 'failed').getByText('not in UTF-8'), 1);
+});
+
 scenario('a picture that was not uploaded can be sent again', async (dashboard) => {
   let isBroken = true;
   await dashboard.page.route('**/api/images', (route) => (

@@ -124,3 +124,42 @@ scenario('the amount of a sheet competes with the bids on an open lot', async (d
   const sold = (await lots()).at(-2);
   assert.deepEqual([sold.outcome, sold.highest_bidder], ['SOLD', `#${una.number}`]);
 });
+
+scenario('one press says how a file is written, and a line that stays unreadable is not saved',
+  async (dashboard) => {
+    const { form, choose, press, expectResults } = await openImport(
+      dashboard, operator, '#/operators/guest_import');
+    const answer = (name) => form.getByRole('button', { name }).click();
+    await choose(Buffer.from('Name\nUna O\x92Brien', 'latin1'));
+    await expectText(form.locator('.import-samples:visible > p:first-child'), /not saved as UTF-8/);
+    await expectCount(form.locator('.import-result'), 0);
+    await dashboard.inspect('the encoding of a file');
+    await answer('Una O’Brien Windows-1252');
+    await press('Save 1 guest', '1 of 1 guest is saved.');
+    const { accounts } = await operator.request('GET', '/api/accounts');
+    assert.ok(accounts.some(({ name }) => name === 'Una O’Brien'));
+
+    await choose(Buffer.from('Name\nRen\xe9 Roy\nUte M\xc3\xbcller', 'latin1'));
+    await answer(/^Ute Müller.*UTF-8$/);
+    await expectResults(
+      'Name “Ren\ufffd Roy”: A character is unreadable. Type it again in the file.', 'Ready');
+
+    await choose('Our guests\nName;Email\n"Duke" Abel;abel@example.org\nKit Roe;roe@example.org');
+    await answer(/Semicolon$/);
+    await answer('Read quotation marks as ordinary characters');
+    await expectResults('Ready', 'Ready');
+  });
+
+scenario('the answers that mean yes are remembered for the next import', async (dashboard) => {
+  const open = () => openImport(dashboard, operator, '#/operators/guest_import');
+  const list = 'Name,RSVP\nPia Kern,Confirmed\nUdo Kern,Yes';
+  const first = await open();
+  await first.choose(list);
+  await first.form.getByLabel('Confirmed (1)').check();
+  await first.expectResults('Ready', 'Ready');
+  await dashboard.page.reload();
+  const second = await open();
+  await second.choose(list);
+  await second.expectResults('Ready', 'Ready');
+  assert.ok(await second.form.getByLabel('Confirmed (1)').isChecked());
+});

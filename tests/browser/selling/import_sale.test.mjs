@@ -262,8 +262,8 @@ scenario('lots without a starting bid take that of the form', async (dashboard) 
   await expectText(form.locator('[data-outcome="refused"]'), /^This lot has no starting bid\./);
   await form.getByLabel('Starting bid of lots that have none').fill('15');
   await dashboard.inspect('lots without a starting bid');
-  await press('Sell 1 lot', '1 of 2 lots are for sale.');
-  await form.getByLabel('Also sell the lot with a warning').check();
+  await press('Sell 1 lot', '1 of 1 lot is for sale.');
+  await form.getByRole('group', { name: /have only a title/ }).getByLabel('Quilt').check();
   await press('Sell 1 lot', '2 of 2 lots are for sale.');
   assert.deepEqual(await summaries(sale, 'name', 'starting_bid'), ['Mill 15', 'Quilt 15']);
   await form.getByLabel('Starting bid of lots that have none').fill('');

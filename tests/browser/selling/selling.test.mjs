@@ -306,8 +306,8 @@ test('CSV is read and written with the quotes, separators and line ends of sprea
     assert.deepEqual(cells('a\t1,5'), [['a', '1,5']]);
     assert.deepEqual(cells('"a, ""b""\nc", 1'), [['a, "b"\nc', '1']]);
     assert.deepEqual(cells('\n \n'), []);
-    assert.deepEqual(readCsv('"open, 1\nb, 2').lines.map((line) => line.hasOpenQuote),
-      [true, false]);
+    assert.deepEqual(readCsv('a, 1\n"open, 1\nb, 2').lines
+      .map((line) => line.hasOpenQuote && [line.number, line.lastNumber]), [false, [2, 3]]);
     assert.deepEqual(readCsv('a\n\n"b\nc"\nd').lines.map(({ number }) => number), [1, 3, 5]);
     assert.equal(csvLine(['=1+1', 'a"b', null, 2.5, '-x', 'é, ü']),
       '\'=1+1,"a""b",,2.5,\'-x,"é, ü"\r\n');

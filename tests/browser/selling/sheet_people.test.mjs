@@ -87,6 +87,55 @@ test('middle names, particles and second surnames stand in their places', async 
   ]) await expectGuests(text, [name]);
 });
 
+test('a suffix stays with its name', async () => {
+  for (const header of ['First name,Last name,Suffix', 'Name (First),Name (Last),Name (Suffix)',
+    'Guest first name,Guest last name,Suffix', 'Name,Surname,Name suffix']) {
+    await expectGuests(`${header}\nTom,Reed,Sr.\nTom,Reed,Jr.\nAnn,Reed,`,
+      ['Tom Reed Sr.', 'Tom Reed Jr.', 'Ann Reed']);
+  }
+  await expectGuests('Name,Suffix\nTom Reed,III\nBob Hale Jr.,Jr',
+    ['Tom Reed III', 'Bob Hale Jr.']);
+  await expectGuests('Name,Email\nTom Reed Jr.,t@example.org', ['#5 Tom Reed Jr.?'],
+    { accounts: [account(5, 'Tom Reed Sr.', '5', 't@example.org')] });
+});
+
+test('the number of a payment card is no paddle', async () => {
+  for (const rest of ['Card Type,Card Number\nIda,Visa,4417', 'Paid with,Card\nIda,Amex,4417',
+    'Card No,Expiry\nIda,4417,03/31', 'Card Number\nIda,**** 4417', 'Card last 4\nIda,4417',
+    'Kartentyp,Kartennummer\nIda,EC,4417']) await expectGuests(`Name,${rest}`, ['Ida']);
+  await expectGuests('Name,Card Type,Card Number,Paddle\nIda,Visa,4417,7', ['7 Ida']);
+  await expectAwards('Lot,Name,Bid,Card type,Card number\n1,Ida Voss,50,Visa,3', ['1 #2 50']);
+});
+
+test('a known name with another e-mail address is no new guest unless the user says so',
+  async () => {
+    const [text, accounts] = ['Name,Email\nIda Voss,voss@example.org', GUESTS];
+    const { rows: [row], tickings: [{ choices, isPersonal }] } = await guestsIn(text, { accounts });
+    assert.deepEqual([row.account.number, row.state, isPersonal], [2, 'wrong', true]);
+    assert.match(row.words()[0], /has another address/);
+    assert.equal(choices[0].text, 'Ida Voss: voss@example.org in the file, ida@example.org so far');
+    await expectGuests(text, ['Ida Voss voss@example.org'],
+      { accounts, ticked: { namesakes: [choices[0].text] } });
+    await expectGuests(`${text}\nIda Voss,ida@example.org`,
+      ['Ida Voss voss@example.org', 'unchanged'], { accounts });
+  });
+
+test('a table on the first line of each group is a question', async () => {
+  const text = 'Table,Name\n1,Ann Reed\n,Bob Hale\nTable 2,Cy Moor\n3,Dan Birk\n,Eva Lind';
+  const { question } = await guestsOfSaleIn(text);
+  assert.equal(question.holds, true);
+  const tables = await Promise.all(question.choices.map(async ({ answer }) => (
+    outcomesOf(await guestsOfSaleIn(text, answer), ({ fields }) => fields.table ?? '-').join(''))));
+  assert.deepEqual(tables, ['11233', '1-23-']);
+  assert.equal((await guestsOfSaleIn('Table,Name\n1,Ann\n1,Bob\n,Cy')).question, null);
+});
+
+test('a guest without a note is no heading', async () => {
+  await expectGuests('Name,Note\nAnn Reed,vegan\nBob Hale,\nCy Moor,late',
+    ['Ann Reed', 'Bob Hale', 'Cy Moor']);
+  await expectGuests('Name,Note\nAnn Reed,vegan\nBob Hale,', ['Ann Reed', 'Bob Hale']);
+});
+
 test('a list without a header keeps its first guest', async () => {
   await expectGuests('Ida\ti@example.org\tGuest\nLiv\tl@example.org\tGuest',
     ['Ida i@example.org', 'Liv l@example.org'], { chosen: ['name', 'email'] });
@@ -385,6 +434,8 @@ test('vCards are read as a list', async () => {
       'item2.ADR;type=HOME:;;4 Elm Road\\nBack\\, left;Ashby;OR;97000;')
     + card('N;CHARSET=UTF-8;ENCODING=QUOTED-PRINTABLE:B=C3=', '=B6ll;Liv') + card('FN:Tom Dea'), 9),
   'Ida May Voss|i@example.org|4 Elm Road\nBack, left\nAshby OR 97000', 'Liv Böll', 'Tom Dea');
+  const polish = card('N;CHARSET=Windows-1250;ENCODING=QUOTED-PRINTABLE:Bem;=A3ucja');
+  await expectContacts(readVcards(polish, 9), 'Łucja Bem');
 });
 
 test('the export of a ticket shop leads to no question', async () => {

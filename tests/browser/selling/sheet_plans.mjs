@@ -3,7 +3,7 @@
 import { mock } from 'node:test';
 
 import '../harness/texts.mjs';
-import { gridOf, nameTest } from '../../../frontend/static/format/sheets/columns.js';
+import { gridOf } from '../../../frontend/static/format/sheets/columns.js';
 import { readCsv } from '../../../frontend/static/format/sheets/csv_lines.js';
 import { GuestImport } from '../../../frontend/static/views/import/guest_import.js';
 import { ResultImport } from '../../../frontend/static/views/import/result_import.js';
@@ -21,15 +21,15 @@ export const lotsCalled = (...pairs) => pairs.map(([number, name], i) => ({
 const LOTS = lotsCalled(['1', 'Harp'], ['2', 'Oak stool'], ['2B', 'Kite']);
 const MODEL = { identity: { isOpenMode: false }, house: {}, sales: { all: [] } };
 
-async function planOf(kind, sheet, { accounts, lots = LOTS, chosen = [], hasNames, ticked }) {
+async function planOf(kind, sheet, { accounts, lots = LOTS, chosen = [], ...answers }) {
   const guests = accounts.map(({ number, ...one }) => ({ ...one, account: number, listed: false }));
   const fetch = mock.method(globalThis, 'fetch', async () => (
     new Response(JSON.stringify({ accounts, guests, auctions: lots, next: null }))));
   await kind.load();
   fetch.mock.restore();
-  const read = typeof sheet === 'string' ? readCsv(sheet, Infinity, nameTest(kind.fields)) : sheet;
-  const { grid, doubts } = gridOf(read, kind, new Map(chosen.entries()), hasNames);
-  return { grid, doubts, ...kind.plan(grid, { ticked }) };
+  const read = typeof sheet === 'string' ? readCsv(sheet) : sheet;
+  const { grid, doubts } = gridOf(read, kind, new Map(chosen.entries()), answers.hasNames);
+  return { grid, doubts, ...kind.plan(grid, answers) };
 }
 
 export const guestsIn = (sheet, options) => (

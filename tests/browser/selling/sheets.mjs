@@ -5,7 +5,7 @@ import { strToU8, Zip, zipSync } from 'fflate';
 
 import '../harness/texts.mjs';
 import { localTimeOf } from '../../../frontend/static/format/dates.js';
-import { gridOf, letterOf, nameTest } from '../../../frontend/static/format/sheets/columns.js';
+import { gridOf, letterOf } from '../../../frontend/static/format/sheets/columns.js';
 import { readCsv } from '../../../frontend/static/format/sheets/csv_lines.js';
 import { planLots } from '../../../frontend/static/views/import/lot_plan.js';
 import { readLots } from '../../../frontend/static/views/import/lot_rows.js';
@@ -20,7 +20,6 @@ const MAIN = `xmlns="${SCHEMAS}/spreadsheetml/2006/main"`;
 const RELATIONS = `${SCHEMAS}/officeDocument/2006/relationships`;
 const MEGABYTE = 1024 * 1024;
 
-const isName = nameTest(LOT_COLUMNS);
 const escaped = (text) => text.replace(/[<&"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
 const FORMATS = ['#,##0.00\\ [$€-407]', '"£"#,##0.0', '[$CHF-807]\\ 0.00', '[$-409]0.0\\ _€', '0%',
@@ -104,7 +103,7 @@ export function catalogueIn(sheet, {
   currency = null, pictures = [], answers = {}, chosen = [], start = null,
 } = {}) {
   const refine = (columns, isGuessed) => refineLotColumns(columns, isGuessed, () => false);
-  const read = typeof sheet === 'string' ? readCsv(sheet, Infinity, isName) : sheet;
+  const read = typeof sheet === 'string' ? readCsv(sheet) : sheet;
   const { grid, doubts } = gridOf(read,
     { fields: LOT_COLUMNS, required: [['name']], refine }, new Map(chosen.entries()));
   const files = new PictureFiles();
@@ -115,7 +114,7 @@ export function catalogueIn(sheet, {
     }));
   }
   const [now, people] = [Date.UTC(2030, 5) / 1_000, new People([])];
-  const { lots, question } = readLots(grid, answers, {
+  const { lots, question, tickings } = readLots(grid, answers, {
     currency, now, day: '2030-06-08', timeOfDay: '20:00', pictures: files, people, start,
   });
   const plan = (present = []) => planLots(lots, {
@@ -129,6 +128,7 @@ export function catalogueIn(sheet, {
     notes: [...cells.notes, ...images.notes].join(' '),
   }).filter(([, value]) => value));
   return {
-    grid, doubts, question, plan, lots: lots.filter(({ skipped }) => !skipped).map(written),
+    grid, doubts, question, tickings, plan,
+    lots: lots.filter(({ skipped }) => !skipped).map(written),
   };
 }

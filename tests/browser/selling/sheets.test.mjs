@@ -3,11 +3,15 @@
 import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { test } from 'node:test';
+import { zipSync } from 'fflate';
 
 import '../harness/texts.mjs';
-import { textOfFile } from '../../../frontend/static/format/csv.js';
 import { localTimeOf } from '../../../frontend/static/format/dates.js';
+import { readCsv } from '../../../frontend/static/format/sheets/csv_lines.js';
 import { readWorkbook } from '../../../frontend/static/format/sheets/workbook.js';
+import {
+  separatorsOf,
+} from '../../../frontend/static/views/sheets/questions/dialect_question.js';
 import { VENDOR, vendorFiles } from '../tools/vendor.mjs';
 import { catalogueIn, hugeWorkbook, packed, workbookOf, workbookParts } from './sheets.mjs';
 
@@ -23,6 +27,12 @@ function expectLots(sheet, expected, options) {
 
 const problemsIn = (sheet, options) => (
   catalogueIn(sheet, options).lots.map(({ problems = '' }) => problems));
+
+const separatorsIn = (text) => separatorsOf(readCsv(text), catalogueIn(text).grid);
+
+// The sheet after the user has answered the question about its separator, if there is one.
+const answered = (text, separator) => (
+  readCsv(text, Infinity, separatorsIn(text).includes(separator) ? { separator } : {}));
 
 function randomOf(seed) {
   let state = seed;
@@ -52,8 +62,16 @@ test('ids that are too long for lot numbers are not used, and an artist joins th
   [lot('Ida Voss: Untitled', 200), lot('A view by Paz Rey', 450)]);
 });
 
-test('the names of the columns show the separator', () => {
-  expectLots('Fair, 2031\nTitle|Price\nHarp|1,200.50', [lot('Harp', 1200.5)]);
+test('a doubtful separator is a question', () => {
+  const titled = 'Fair, 2031\nTitle|Price\nHarp|1,200.50';
+  expectLots(answered(titled, '|'), [lot('Harp', 1200.5)]);
+  assert.deepEqual(separatorsIn('Fair\nLot;Title\n1;Harp'), [';', ',']);
+  assert.deepEqual(separatorsIn('Title;Text\nHarp;Old\nKite'), [';', ',']);
+  assert.deepEqual(separatorsIn('Title\tText\nHarp\tOld\nKite\t'), []);
+  assert.deepEqual(separatorsIn('Harp;1,50\nKite;2,50'), [',', ';']);
+  for (const text of ['Title;Price\nHarp;1,50', 'Title\nHarp; old', 'Harp\t1,50', 'sep=;\na;1,5']) {
+    assert.deepEqual(separatorsIn(text), [], text);
+  }
   expectLots('Title,Price,Details\nA,1,x; y\nB,2,z; w',
     [lot('A', 1, { description: 'x; y' }), lot('B', 2, { description: 'z; w' })]);
 });
@@ -161,7 +179,7 @@ test('the starting bid of the form is for new lots that have none', () => {
   assert.deepEqual(starts('Los;Titel\nMusik;\n1;Total Recall\n;Summe', 5),
     ['skipped', '5', 'skipped']);
   assert.deepEqual(starts('Title\nHarp\nKite', 5), ['5', '5']);
-  assert.deepEqual(starts('Title,Start\nHarp,40\nKite,', 5), ['40', '5?']);
+  assert.deepEqual(starts('Title,Start\nHarp,40\nKite,0', 5), ['40', '5']);
   const harp = { id: '1', name: 'Harp', starting_bid: 40, current_bid: 40, status: 'OPEN' };
   for (const start of [5, null]) {
     assert.deepEqual(starts('Title\nHarp', start, [harp]), ['unchanged']);
@@ -169,6 +187,25 @@ test('the starting bid of the form is for new lots that have none', () => {
   const [{ fields }] = catalogueIn('Title,Start,Reserve,Increment\nHarp,,30,10%', { start: 50 })
     .plan();
   assert.deepEqual([fields.starting_bid, fields.reserve, fields.increments], [50, undefined, 5]);
+});
+
+test('the user ticks the lines with only a title that are lots', () => {
+  const text = 'Lot,Title,Start\n,Music,\n1,Harp,40\n2,Drum,9\n,Kite,\n,Total,';
+  assert.deepEqual(catalogueIn(text).tickings[0].choices.map(({ text: title }) => title),
+    ['Music', 'Kite']);
+  const states = (start) => catalogueIn(text, { start, answers: { ticked: { titles: ['Kite'] } } })
+    .plan().map(({ state }) => state);
+  assert.deepEqual(states(5), ['skipped', 'new', 'new', 'new', 'skipped']);
+  assert.equal(states(null)[3], 'wrong', 'it needs a starting bid');
+  expectLots('Title,Start\nHarp,40\nKite,\nDrum,',
+    [lot('Harp', 40), { name: 'Kite' }, { name: 'Drum' }]);
+});
+
+test('a category on the first line of each group is a question', () => {
+  const text = 'Category,Title,Start\nTin,Jug,5\n,Cup,6\nOak,Stool,7';
+  assert.match(catalogueIn(text).question.words, /^“Category” is empty .* line 3, “Cup”/);
+  expectLots(text, [lot('Jug', 5, { category: 'Tin' }), lot('Cup', 6, { category: 'Tin' }),
+    lot('Stool', 7, { category: 'Oak' })], { answers: { fillsDown: true } });
 });
 
 // ---- Cells ------------------------------------------------------------------------
@@ -234,14 +271,26 @@ test('a comma in an amount without quotes refuses its line', () => {
     'Price “2”: The next cell is 400. An amount with a comma needs quotation marks.', '']);
 });
 
-test('an open quote refuses its line and swallows no other', () => {
-  const open = 'A quotation mark in this line is not closed.';
-  const head = 'Title,Starting bid,Description\nMap,4,"Old town\n';
-  assert.deepEqual(problemsIn(`${head}Kite,6,Red\nDrum,7,Loud`), [open, '', '']);
-  assert.deepEqual(problemsIn(`${head}Kite,6,Red\nDrum,7,"Loud, round"`), [open, '', '']);
+test('a misplaced quote names the lines that it spoils, and can be read as a character', () => {
+  const open = 'A quotation mark in this line is not closed, or stands in the wrong place.';
+  const head = 'Title,Starting bid,Description\n\nMap,4,"Old town\n';
+  for (const last of ['Loud\n\n', '"Loud, round"']) {
+    const { lots, grid } = catalogueIn(`${head}Kite,6,Red\nDrum,7,${last}`);
+    assert.deepEqual([lots.map(({ problems }) => problems), grid.lines[0].number],
+      [[`${open} So the lines up to 5 are not read.`], 3]);
+  }
   assert.deepEqual(problemsIn(`${head}Kite,6,Red\nRuler,7,12"`), [open]);
-  expectLots('Title\tStarting bid\n"Night Train" first pressing\t45\nRuler, 12"\t3',
+  const pasted = 'Title\tStarting bid\n"Night Train" first pressing\t45\nRuler, 12"\t3';
+  assert.ok(problemsIn(pasted)[0].startsWith(open));
+  expectLots(readCsv(pasted, Infinity, { isLiteral: true }),
     [lot('"Night Train" first pressing', 45), lot('Ruler, 12"', 3)]);
+  assert.deepEqual(problemsIn('Start, Title\n5, "Harp"\n6, "Kite, red"'), ['', open]);
+  expectLots('Start, Title\n5, "Harp"', [lot('Harp', 5)]);
+});
+
+test('an unreadable character refuses its line, unless its column is not used', () => {
+  assert.deepEqual(problemsIn('Title,Start,Shelf\nCaf\ufffd,5,a\nHarp,6,\ufffd'),
+    ['Title “Caf\ufffd”: A character is unreadable. Type it again in the file.', '']);
 });
 
 test('the sign of a currency is kept, or refused where another one is set', () => {
@@ -316,8 +365,8 @@ test('an increment is a percentage if its column says so', () => {
 test('headings, "Priceless" and HTML are ordinary', () => {
   expectLots('Title,Start,Text\nHarp,5,<img src=a.png> Old',
     [lot('Harp', 5, { description: 'Old' })]);
-  expectLots('Lot,Title,Start,Value,Description\nTravel\n,By sea\n1,Sail &amp; dine,5,Priceless,'
-    + '<p>Caf&eacute; <b>Sol</b></p><ul><li>2 &lt; 3</li></ul><script>a()</script>\n,,5', [
+  expectLots('Lot,Title,Start,Value,Description\nTravel\n,By sea\n1,Sail & dine,5,Priceless,'
+    + '<p>Café <b>Sol</b></p><ul><li>2 < 3</li></ul><script>a()</script>\n,,5', [
     lot('Sail & dine', 5, {
       lot_number: '1', description: 'Café Sol\n• 2 < 3',
       notes: '“Priceless” is not one amount, so it gives no value.',
@@ -427,6 +476,12 @@ test('a formula without a stored result is a problem, and no empty cell', () => 
     [...Array(3).fill('Reserve “=B2*2”: The file has no result for this formula'), '', '']);
 });
 
+test('a workbook that is not UTF-8 is refused, and gives no garbled title', () => {
+  const parts = Object.entries(workbookParts({ Lots: [['Café']] }))
+    .map(([name, xml]) => [name, Buffer.from(xml, 'latin1')]);
+  assert.equal(readWorkbook(zipSync(Object.fromEntries(parts))), 'unreadable');
+});
+
 test('a small workbook that would fill the memory is refused', () => {
   assert.ok(hugeWorkbook().length < 2 ** 21);
   assert.equal(readWorkbook(hugeWorkbook()), 'too_large');
@@ -481,7 +536,7 @@ test('random catalogues in random dialects are read back', () => {
       + rows.map((row) => row.map(String).map(quoted).join(separator))
         .join(pick(['\n', '\r\n', '\r']));
     const [sheet] = separator === 'workbook' ? readWorkbook(workbookOf({ Lots: rows }))
-      : [textOfFile(Buffer.from(text, text[0] === '\ufeff' ? pick(['utf8', 'utf16le']) : 'utf8'))];
+      : [answered(text, separator)];
     assert.deepEqual(catalogueIn(sheet, { currency: 'EUR' }).lots, lots, `${seed}:\n${text}`);
   }
 });

@@ -11,6 +11,8 @@ import { isGeneral, namesWithin, plainName } from './header_words.js';
  * @property {string} label
  * @property {string[]} names lists with commas, the most specific list first
  * @property {(values: Cell[]) => boolean} [fits] whether a general name can mean it
+ * @property {(column: Column, columns: Column[]) => boolean} [excludes] whether the column has
+ *   something else, although its header is a name of the field
  * @property {string} [foreign] its names in French, Spanish, Italian and Dutch
  * @property {boolean} [isMany] several columns can have it
  * @property {boolean} [isSecret] the public does not see it
@@ -313,7 +315,8 @@ function proposalsFor(columns, isGuessed, fields, required) {
       && !readingsOf(column.name).some((name) => meanings.has(name)))
     .flatMap((column) => {
       const field = meaningsWithin(column, fields, meanings).find(isWanted)?.field;
-      return field === undefined ? [] : [{ column, field }];
+      return field === undefined || fields[field].excludes?.(column, columns) ? []
+        : [{ column, field }];
     });
   return [...new Set(proposed.map(({ field }) => field))].flatMap((field) => anyOrNone(
     proposed.filter((choice) => choice.field === field).map(({ column }) => column), field));
@@ -357,6 +360,7 @@ function assignColumns(columns, fields, chosen) {
     .filter(
       ({ column, field, rank }) => rank === 0 || (fields[field].fits?.(column.values) ?? true),
     )
+    .filter(({ column, field }) => !fields[field].excludes?.(column, columns))
     .map((one) => ({ ...one, rank: one.rank + (one.column.values.length === 0 ? 9 : 0) }))
     .sort((a, b) => a.rank - b.rank || order.indexOf(a.field) - order.indexOf(b.field));
   /** @type {Map<string, typeof candidates[number]>} */

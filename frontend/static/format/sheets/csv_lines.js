@@ -1,6 +1,5 @@
 // Reads the cells of a CSV file, or of cells that were copied from a spreadsheet.
 
-import { QUOTE_REPAIRS } from '../../limits.js';
 import Papa from '../../vendor/papaparse.js';
 import { FORMULA } from '../csv.js';
 
@@ -19,6 +18,7 @@ import { FORMULA } from '../csv.js';
  * @property {number} number in the file, from 1
  * @property {(string | number)[]} cells only a workbook has numbers
  * @property {boolean} [hasOpenQuote]
+ * @property {number} [lastNumber] of the last line that such a quote has joined to this one
  * @property {boolean} [isHidden]
  * @property {boolean} [isEntry] its format has no headings between the entries
  * @property {Record<number, Look>} [looks] by column
@@ -29,117 +29,71 @@ import { FORMULA } from '../csv.js';
  * @property {string} name
  * @property {Line[]} lines
  * @property {string} [separator] of a CSV file
+ * @property {{text: string, dialect: Dialect}} [source] of a CSV file
  * @property {[number, number][]} [hiddenColumns] the first and last index of each range
  */
 
+/**
+ * What the user has said about a CSV file.
+ * @typedef {object} Dialect
+ * @property {string} [separator] without it, Papa Parse chooses one
+ * @property {boolean} [isLiteral] quotation marks are ordinary characters
+ */
+
+/** A comma may also be a decimal point, so a tab or a semicolon wins a tie. */
+export const SEPARATORS = ['\t', ';', ',', '|'];
 const NO_QUOTE = '\0';
-const LINES_COMPARED = 100;
+const FILLED = /[^\s;,|"]/;
 const LAST_COLUMN = 16_384; // of a spreadsheet
+// People type a blank after the separator. Papa Parse then takes the quotes for a part of the cell.
+const QUOTED_AFTER_BLANK = /^ +"([^"]*)" *$/;
+const OPEN_AFTER_BLANK = /^ +"[^"]*$/;
 
 /**
  * @param {string} file
  * @param {number} most the reading stops after more lines than this
- * @param {(cell: string) => boolean} isName whether a column can have this name
+ * @param {Dialect} dialect
  * @returns {Sheet}
  */
-export function readCsv(file, most = Infinity, isName = () => false) {
-  let text = file.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
-  const named = /^"?sep=(.)"?[^\n]*/i.exec(text); // a line for Excel
-  const separator = named?.[1] ?? separatorOf(text, isName);
-  text = text.slice(named?.[0].length ?? 0);
+export function readCsv(file, most = Infinity, dialect = {}) {
+  const whole = file.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
+  const [named = '', sign] = /^"?sep=(.)"?[^\n]*/i.exec(whole) ?? []; // a line for Excel
+  const text = whole.slice(named.length);
+  const given = { separator: sign, ...dialect };
   /** @type {Line[]} */
   const lines = [];
-  let number = 1;
-  /** @type {(cells: string[], written: string, hasOpenQuote?: boolean) => void} */
-  const add = (cells, written, hasOpenQuote = false) => {
-    const plain = cells.slice(0, LAST_COLUMN).map(withoutGuard);
-    if (plain.some((cell) => cell !== '')) lines.push({ number, cells: plain, hasOpenQuote });
-    number += written.split('\n').length - 1;
-  };
-  // A misplaced quote would swallow the lines after it. So its line is read with quotes as ordinary
-  // characters, and parsing restarts at the next line.
-  for (let repairs = 0; text !== '' && lines.length <= most; repairs += 1) {
-    const rest = text;
-    // After this many misplaced quotes, assume that the file does not use quotes for quoting.
-    const isLiteral = repairs >= QUOTE_REPAIRS;
-    let from = 0;
-    text = '';
-    Papa.parse(rest, {
-      ...dialect(separator), quoteChar: isLiteral ? NO_QUOTE : '"',
-      step: ({ data, errors, meta }, parser) => {
-        const isWrong = errors.length > 0;
-        const written = isWrong ? firstLineOf(rest.slice(from)) : rest.slice(from, meta.cursor);
-        from += written.length;
-        if (isWrong || isLiteral)
-          add(asWritten(written, separator), written, hasOddQuotes(written));
-        else add(withQuotesAfterBlanks(data, written, separator), written);
-        if (isWrong) text = rest.slice(from);
-        if (isWrong || lines.length > most) parser.abort();
-      },
-    });
-  }
-  return { name: '', lines, separator };
-}
-
-/** @param {string} separator */
-function dialect(separator) {
-  return { delimiter: separator, newline: '\n' };
+  let [separator, number, from] = [',', 1, 0];
+  Papa.parse(text, {
+    delimiter: given.separator, delimitersToGuess: SEPARATORS, newline: '\n',
+    quoteChar: given.isLiteral ? NO_QUOTE : '"', skipEmptyLines: 'greedy',
+    step: ({ data, errors, meta }, parser) => {
+      // The step has the empty lines before it, and the end of its own line.
+      const written = text.slice(from, meta.cursor);
+      const first = number + lineEndsIn(written.slice(0, written.search(FILLED)));
+      const lastNumber = number + lineEndsIn(written.trimEnd());
+      const hasOpenQuote = errors.some(({ type }) => type === 'Quotes')
+        || (!given.isLiteral && data.some((cell) => OPEN_AFTER_BLANK.test(cell)));
+      lines.push({
+        number: first, lastNumber, hasOpenQuote,
+        cells: data.slice(0, LAST_COLUMN).map(plainCell),
+      });
+      [separator, number, from] = [meta.delimiter, number + lineEndsIn(written), meta.cursor];
+      if (lines.length > most) parser.abort();
+    },
+  });
+  return { name: '', lines, separator, source: { text: file, dialect: given } };
 }
 
 /** @param {string} text */
-function firstLineOf(text) {
-  return text.slice(0, text.indexOf('\n') + 1 || text.length);
-}
-
-/** @param {string} line */
-function hasOddQuotes(line) {
-  return line.split('"').length % 2 === 0;
+function lineEndsIn(text) {
+  return text.length - text.replaceAll('\n', '').length;
 }
 
 /**
- * @param {string} line
- * @param {string} separator
- * @returns {string[]}
+ * Without the blanks around it, and without the apostrophe that guards a formula.
+ * @param {string} cell
  */
-function asWritten(line, separator) {
-  return Papa.parse(line, { ...dialect(separator), quoteChar: NO_QUOTE }).data[0] ?? [];
-}
-
-/**
- * Handles a quoted cell that begins with blanks, since people type a blank after the separator.
- * @param {string[]} cells
- * @param {string} written
- * @param {string} separator
- * @returns {string[]}
- */
-function withQuotesAfterBlanks(cells, written, separator) {
-  if (!cells.some((cell) => /^ +"/.test(cell))) return cells;
-  const tight = written.split(separator).map((part) => part.replace(/^ +(?="[^"])/, ''));
-  const { data, errors } = Papa.parse(tight.join(separator), dialect(separator));
-  return errors.length === 0 ? data[0] : cells;
-}
-
-/** @param {string} cell */
-function withoutGuard(cell) {
-  const text = cell.trim();
+function plainCell(cell) {
+  const text = cell.replace(QUOTED_AFTER_BLANK, '$1').trim();
   return text.startsWith("'") && FORMULA.test(text) ? text.slice(1) : text;
-}
-
-/**
- * Guesses the separator: the character that separates the most known column names, or else the one
- * that most lines contain. A comma may also be a decimal point, so a tab or a semicolon wins a tie.
- * @param {string} text
- * @param {(cell: string) => boolean} isName
- */
-function separatorOf(text, isName) {
-  const start = text.slice(0, 1_000 * LINES_COMPARED);
-  const unquoted = start.replace(/(^|[\t;,|]) *"[^"]*(?:""[^"]*)*"(?= *(?:$|[\t;,|]))/gm, '$1')
-    .split('\n', LINES_COMPARED);
-  const scores = ['\t', ';', ',', '|'].map((sign) => {
-    const names = Math.max(...start.split('\n', LINES_COMPARED).map((line) => (
-      new Set(line.split(sign).filter(isName)).size)));
-    const lines = unquoted.filter((line) => line.includes(sign)).length;
-    return { sign, names: names > 1 ? names : 0, lines };
-  });
-  return scores.sort((a, b) => b.names - a.names || b.lines - a.lines)[0].sign;
 }

@@ -21,9 +21,13 @@ export function isVcards(text) {
   return /^\s*BEGIN:VCARD\s/i.test(text);
 }
 
-/** @param {string} value in quoted-printable UTF-8, as phones write it */
-function unquoted(value) {
-  return value.replace(/(?:=[\da-f]{2})+/gi, (codes) => new TextDecoder().decode(
+/**
+ * @param {string} value in quoted-printable, as phones and Outlook write it
+ * @param {string} parameters of its property, which may name the encoding
+ */
+function unquoted(value, parameters) {
+  const decoder = new TextDecoder(/charset=([\w-]+)/i.exec(parameters)?.[1]);
+  return value.replace(/(?:=[\da-f]{2})+/gi, (codes) => decoder.decode(
     Uint8Array.from(codes.slice(1).split('='), (code) => parseInt(code, 16))));
 }
 
@@ -47,7 +51,7 @@ function cellsOf(card) {
     let value = lines[i].slice(head.length);
     if (/quoted-printable/i.test(parameters)) {
       for (; lines[i].endsWith('=') && i + 1 < lines.length; i += 1) value += `\n${lines[i + 1]}`;
-      value = unquoted(value.replaceAll('=\n', ''));
+      value = unquoted(value.replaceAll('=\n', ''), parameters);
     }
     const key = name.toUpperCase();
     if (key in COLUMNS && (!values.has(key) || /pref(?!=[2-9])/i.test(parameters))) {

@@ -2,7 +2,6 @@
 
 import { WORKBOOK_CELLS, WORKBOOK_UNPACKED_BYTES } from '../../limits.js';
 import fflate from '../../vendor/fflate.js';
-import { textOfFile } from '../csv.js';
 import { readStyles, shownText } from './shown_cells.js';
 import { readWorksheet } from './worksheet.js';
 import { isTrue, walkXml } from './xml.js';
@@ -27,7 +26,7 @@ export function readWorkbook(bytes) {
     return sheetsIn((path = '') => {
       const part = unread.get(path);
       unread.delete(path);
-      return part === undefined ? '' : textOfFile(part);
+      return new TextDecoder('utf-8', { fatal: true }).decode(part);
     }, (cells) => {
       room -= cells;
       if (room < 0) throw new RangeError('too many cells');

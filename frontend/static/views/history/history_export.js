@@ -1,8 +1,8 @@
 // Downloads all events that pass the filter, as CSV or JSON.
 
+import { importEntry } from '../../connection/modules.js';
 import { readHistory } from '../../connection/reads.js';
-import { assertRequestError } from '../../connection/requests.js';
-import { CSV_BEGIN, csvLine } from '../../format/csv.js';
+import { assertRequestError, RequestError } from '../../connection/requests.js';
 import { formatWhole } from '../../format/locale.js';
 import { HISTORY_EXPORT_MAX } from '../../limits.js';
 import { button } from '../../parts/button.js';
@@ -19,20 +19,24 @@ const COLUMNS = {
 };
 
 const FORMATS = {
-  csv: {
-    type: 'text/csv;charset=utf-8',
-    begin: `${CSV_BEGIN}${csvLine(Object.values(COLUMNS))}`,
-    row: (event, auction) => csvLine(cellsOf(event, auction)),
-    between: '',
-    end: '',
+  async csv() {
+    const csv = await importEntry('csv_writer');
+    if (csv === null) throw new RequestError(texts.errors.unreachable, 0);
+    return {
+      type: 'text/csv;charset=utf-8',
+      begin: `${csv.CSV_BEGIN}${csv.csvLine(Object.values(COLUMNS))}`,
+      row: (event, auction) => csv.csvLine(cellsOf(event, auction)),
+      between: '',
+      end: '',
+    };
   },
-  json: {
+  json: () => ({
     type: 'application/json',
     begin: '{"events":[\n',
     row: (event) => JSON.stringify(fieldsOf(event)),
     between: ',\n',
     end: '\n]}\n',
-  },
+  }),
 };
 
 export class HistoryExport {
@@ -62,12 +66,13 @@ export class HistoryExport {
     this.#stopped = false;
     this.#stop.hidden = false;
     try {
-      const { parts, count, complete } = await this.#read(FORMATS[format]);
+      const writer = await FORMATS[format]();
+      const { parts, count, complete } = await this.#read(writer);
       if (this.#stopped) {
         setText(this.#status, texts.history.stopped);
         return;
       }
-      saveFile(new Blob(parts, { type: FORMATS[format].type }), `gavel-history.${format}`);
+      saveFile(new Blob(parts, { type: writer.type }), `gavel-history.${format}`);
       setText(this.#status, complete
         ? texts.history.saved({ count })
         : texts.history.savedFirst({ count: formatWhole(count) }));

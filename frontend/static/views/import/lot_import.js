@@ -188,7 +188,7 @@ export class LotImport {
     const { currency } = this.#options;
     const typed = this.#start.value.trim() === '' ? null : this.#start.read({ currency });
     const [now, people, start] = [clock.now(), this.#people, typed ?? null];
-    const { lots, question, usedPictures } = readLots(grid, answers, {
+    const { lots, question, tickings, usedPictures } = readLots(grid, answers, {
       currency, start, now, day, timeOfDay, people, pictures: this.#pictures,
       numbers: new Set(this.#lots.map((lot) => lot.lot_number)),
     });
@@ -206,7 +206,7 @@ export class LotImport {
       usedPictures === 0 || !rows.some(({ line, lot }) => line !== null && lot?.images);
     const hasNumbers = grid.columns.some(({ field }) => field === 'lot_number');
     return {
-      rows, question, isBlocked: rules === null || typed === undefined,
+      rows, question, tickings, isBlocked: rules === null || typed === undefined,
       note: hasNumbers && sale === null ? texts.importing.numbersNeedSale : '',
     };
   };
@@ -268,17 +268,8 @@ export class LotImport {
     ];
   }
 
-  /**
-   * @param {number} count
-   * @param {LotRow[]} rows
-   */
-  consentWords(count, rows) {
-    const created = rows.filter(({ state }) => state === 'new').length;
-    const correction = texts.importing.correct({ count: count - created });
-    if (created === 0) return correction;
-    const sell = texts.importing.sellAnyway({ count: created });
-    return created === count ? sell : `${sell} · ${correction}`;
-  }
+  /** @param {number} count */
+  consentWords(count) { return texts.importing.correct({ count }); }
 
   /** @param {LotRow[]} rows of the file, compared with the server after the import */
   resultWords(rows) {

@@ -76,8 +76,7 @@ export function planLots(lines, target) {
     if (sale !== null && target.mayPlace && line.cells.problems.length === 0) {
       fields.lot_number ??= numbers.next();
     }
-    const warnings = line.isDoubtful ? [texts.importing.mayBeHeading] : [];
-    return { ...rowOf(line, 'new', fields, warnings, target), needsConsent: line.isDoubtful };
+    return rowOf(line, 'new', fields, [], target);
   });
   const found = new Set(matches.values());
   const missing = lots.filter((lot) => !found.has(lot) && !isWithdrawn(lot) && target.isOwn(lot));

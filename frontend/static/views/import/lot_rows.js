@@ -40,7 +40,6 @@ import { mayBeHeading, ONLY_TOTAL, WITH_TOTAL } from '../reading/other_lines.js'
  *   undefined: the cell has a problem. `starting_bid` is absent if the line has none
  * @property {ReturnType<import('../sheets/picture_files.js').PictureFinder['find']>} images
  * @property {string} skipped why the line is no lot, or ''
- * @property {boolean} isDoubtful the line has only a title, and may be a heading
  */
 
 const PERSONAL = NOTES.filter((name) => 'personal' in LOT_FIELDS[name]);
@@ -73,8 +72,7 @@ export function readLots(grid, answers, reading) {
   // If most priced lines name a currency, and all the same one, it also applies to the other lines.
   const isUsual = 2 * signs.length > priced;
   const usual = isUsual && new Set(signs).size === 1 ? signs[0] : null;
-  const isListOfTitles = rows.every(({ filled }) => filled.length === 1);
-  const hasNumbers = rows.some((cells) => /\d/.test(cells.text('lot_number')));
+  const headings = headingsOf(sheet, rows);
   const lots = rows.map((cells, i) => {
     const currency = readCurrency(cells, named[i] ?? usual, reading.currency);
     if (currency !== reading.currency && !isUsual) {
@@ -89,14 +87,27 @@ export function readLots(grid, answers, reading) {
     const end = readEnd(cells, reading);
     if (end !== null) fields.closes_at = end;
     const images = finder.find(cells.cells('images').map(String), fields.lot_number ?? '');
-    // If the form supplies a starting bid, a line with only a title can be a lot.
-    const isBare = mayBeHeading(cells) && !(isListOfTitles && fields.name !== '');
-    const isDoubtful = isBare && fields.name !== '' && reading.start !== null && !hasNumbers;
-    const skipped = isBare && !isDoubtful ? texts.importing.heading : '';
-    return { cells, fields, images, skipped, isDoubtful };
+    return { cells, fields, images, skipped: headings.has(cells) ? texts.importing.heading : '' };
   });
   findTotals(lots);
-  return { lots, question: sheet.question, usedPictures: finder.used.size };
+  const { question, tickings } = sheet;
+  return { lots, question, tickings, usedPictures: finder.used.size };
+}
+
+/**
+ * The lines that are headings. A line with only a title can be a lot too, so the user ticks those.
+ * @param {SheetReader} sheet
+ * @param {CellReader[]} rows
+ */
+function headingsOf(sheet, rows) {
+  const bare = rows.filter(mayBeHeading);
+  const titles = bare.map((cells) => cells.text('name'))
+    .filter((title) => title !== '' && !ONLY_TOTAL.test(title));
+  const isProposed = 2 * titles.length > rows.length;
+  const lots = rows.every(({ filled }) => filled.length === 1) ? new Set(titles)
+    : sheet.askToTick('titles', texts.importing.whichLots,
+      [...new Set(titles)].map((text) => ({ text, isProposed })));
+  return new Set(bare.filter((cells) => !lots.has(cells.text('name'))));
 }
 
 /**

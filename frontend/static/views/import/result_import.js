@@ -19,6 +19,7 @@ import { companionDoubts } from '../reading/companions.js';
 import { either, priceDoubts, unitDoubts, whichOf } from '../sheets/doubts.js';
 import { areTicks } from '../reading/marks.js';
 import { skippedRow } from '../reading/other_lines.js';
+import { isPaymentCard } from '../reading/payment_cards.js';
 import { PADDLE_NAMES, PERSON_COLUMNS } from '../reading/person_columns.js';
 import { patiently, readLotsOf } from '../sheets/server_lots.js';
 import { listed, pricesOf } from '../sheets/summary.js';
@@ -58,6 +59,7 @@ export class ResultImport {
     title: { ...LOT_COLUMNS.name, names: [...LOT_COLUMNS.name.names.slice(0, 2), 'lot, los'] },
     bidder: {
       label: texts.staff.bidder, fits: (values) => !areTicks(values),
+      excludes: isPaymentCard,
       names: [`${PADDLE_NAMES}, winner number, buyer number, buyer no, winning paddle, käufer nr, `
         + 'winning bidder number, käufernummer', WINNER_NAMES, 'guest, gast'],
     },

@@ -11,6 +11,7 @@ import {
   anyWord, areDistinct, COMPANION, mostlyMatch, OTHER_SUBJECT, plainHeader, ROLE,
 } from './header_parts.js';
 import { areTicks } from './marks.js';
+import { isPaymentCard } from './payment_cards.js';
 import { areEmails, NAME_PARTS, PADDLE_NAMES, PERSON_COLUMNS } from './person_columns.js';
 import { isOfPerson } from './persons.js';
 import { findPostalColumns, isPostal, POSTAL_COLUMNS } from './postal_address.js';
@@ -38,6 +39,7 @@ export const GUEST_COLUMNS = {
   email: { ...PERSON_COLUMNS.email, isMany: true, isRefined: true, isName: isOfPerson },
   paddle: {
     label: texts.importing.paddle, names: [PADDLE_NAMES, 'bidder, bieter'], fits: areNumbers,
+    excludes: isPaymentCard,
   },
   limit: {
     label: texts.account.limit, fits: areAmounts, foreign: 'limite, plafond, limiet',
@@ -99,7 +101,8 @@ export function bareTable(written) {
 export function refineGuestColumns(columns, isGuessed, fields) {
   if (columns.length > IMPORT_COLUMNS) return []; // the form refuses such a file
   const chosen = columns.filter((column) => !isGuessed(column));
-  const guessed = columns.filter((column) => isGuessed(column) && column.values.length > 0);
+  const guessed = columns.filter((column) => isGuessed(column) && column.values.length > 0
+    && (column.field !== null || !isPaymentCard(column, columns)));
   const lacks = (/** @type {string} */ wanted) => (
     wanted in fields && !columns.some(({ field }) => field === wanted));
   const tables = guessed.find((column) => column.field === null && mostlyMatch(column, TABLE));
@@ -141,7 +144,7 @@ export function refineGuestColumns(columns, isGuessed, fields) {
  */
 function nameDoubts(unknown, columns) {
   const known = columns.filter(({ field, values }) => (
-    (field ?? '') in NAME_PARTS && field !== 'middle_name' && values.length > 0));
+    (field ?? '') in NAME_PARTS && !/middle|suffix/.test(field ?? '') && values.length > 0));
   const words = unknown.filter((column) => (
     mostlyMatch(column, ONE_NAME) && !areTicks(column.values)
     && !mostlyMatch(column, new RegExp(`^${ROLE.source}$`, 'i'))));

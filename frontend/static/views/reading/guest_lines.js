@@ -52,6 +52,7 @@ const PLACEHOLDER = new RegExp('^(?:(?:tb[acd]|n\\. ?n\\.?|n/a|[?-]{1,9}|\\+ ?1|
   + '|introducé)(?: |$))+$', 'i');
 const DITTO =
   /^(?:["”〃]|-"-|ditt?o|dto\.|[ií]dem|(?:same )?as above|s\. ?o\.|(?:siehe|wie) oben)$/i;
+const GENERATION = /\s(?:[js]n?r|jun|sen|ii+|iv)\.?$/i;
 const HEADING = /:$|^[-=*#]|^\d+ (?:guests|gäste)/i;
 
 /**
@@ -64,7 +65,7 @@ export function readGuests(sheet, people, currency) {
   const grid = { ...sheet.grid, lines: withoutDittos(sheet.grid) };
   const all = grid.lines.map((line) => (
     readLine(new CellReader(sheet, line), postalAddressOf, currency)));
-  const odd = oddLinesOf(all);
+  const odd = oddLinesOf(sheet, all);
   readSections(sheet, all, odd);
   readAttendance(sheet, all, grid);
   const lines = all.filter(({ skipped }) => !skipped);
@@ -77,6 +78,7 @@ export function readGuests(sheet, people, currency) {
   // A cancelled line must not claim an attending guest's account, address or paddle.
   lines.sort((a, b) => Number(isAbsent(a)) - Number(isAbsent(b)));
   findAccounts(lines, people);
+  findNamesakes(sheet, lines, people);
   for (const line of odd) if (!line.account) line.warnings.push(texts.importing.mayBeHeading);
   checkAnswers(lines);
   checkRepeats(lines, people);
@@ -244,12 +246,35 @@ function findAccounts(lines, people) {
     const isByAddress = people.withAddress(email)[0] === account;
     const isByCard = cells.optionalText('number') || people.withPaddle(paddle)[0] === account;
     if (nameKey(account.name) !== nameKey(name)) {
-      const isSame = isByAddress && givenNamesOf(account.name) === givenNamesOf(name);
+      const isSame = isByAddress && givenNamesOf(account.name) === givenNamesOf(name)
+        && ![account.name, name].some((one) => GENERATION.test(one));
       if (!isSame) warnings.push(texts.importing.renames({ guest: labelOf(account) }));
     } else if (!isByAddress && !isByCard && people.withName(name).length > 1) {
       warnings.push(texts.importing.namesakes);
     }
   }
+}
+
+/**
+ * A line with the name of an account and another e-mail address may have a corrected address, or
+ * mean another person. It keeps the account, unless the user says that it is a new guest.
+ * @param {import('../sheets/cell_reader.js').SheetReader} sheet
+ * @param {GuestLine[]} lines
+ * @param {People} people
+ */
+function findNamesakes(sheet, lines, people) {
+  const claimed = new Set(lines.map(({ account }) => account));
+  const doubts = lines.filter(({ account, guest }) => !account && guest.email).flatMap((line) => {
+    const { name, email = '' } = line.guest;
+    const account = people.withName(name).find((one) => one.role === 'bidder' && !claimed.has(one));
+    claimed.add(account);
+    return account === undefined ? [] : [{
+      line, account, text: texts.importing.otherEmail({ name, email, known: account.email ?? '' }),
+    }];
+  });
+  const others = sheet.askToTick('namesakes', texts.importing.whichNamesakes,
+    doubts.map(({ text }) => ({ text, isProposed: false })), { isPersonal: true });
+  for (const { line, account, text } of doubts) if (!others.has(text)) line.account = account;
 }
 
 /**

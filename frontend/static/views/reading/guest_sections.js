@@ -15,16 +15,20 @@ const WITH_TABLE_WORD = new RegExp(`${TABLE_WORD}\\b`, 'i');
 /** @type {((line: GuestLine) => boolean)[]} what a heading can have, and a name seldom has */
 const WORDINGS = [/\d/, /^\S+$/, /\s\p{Ll}\S*$/u, /^\P{Ll}*\p{Lu}\P{Ll}*$/u]
   .map((pattern) => ({ guest }) => pattern.test(guest.name));
-/** @type {typeof WORDINGS} */
-const SHAPES = [({ cells }) => cells.filled.length === 1, ...WORDINGS];
 
 /**
  * The lines of one cell whose shape differs from that of the guests. Each may be a heading.
+ * @param {import('../sheets/cell_reader.js').SheetReader} sheet
  * @param {GuestLine[]} all
  */
-export function oddLinesOf(all) {
+export function oddLinesOf({ groups }, all) {
   const lines = all.filter(({ skipped }) => !skipped);
-  const rare = SHAPES.filter((has) => 2 * lines.filter(has).length <= lines.length);
+  // A note, or the table on the first line of a group, is nothing that every guest would have.
+  const hasOnlyName = (/** @type {GuestLine} */ { cells }) => cells.filled.length === 1
+    || (cells.filled.length === 2 && (cells.unused().some(({ text }) => text !== '')
+      || (groups !== null && cells.text('table') !== '')));
+  const rare = [hasOnlyName, ...WORDINGS]
+    .filter((has) => 2 * lines.filter(has).length <= lines.length);
   const hasTables = all.some((line) => line.skipped && TABLE_HEADING.test(line.cells.filled[0]));
   return new Set(lines.filter((line) => mayBeHeading(line.cells) && !line.guest.email
     && (rare.some((has) => has(line)) || (hasTables && WITH_TABLE_WORD.test(line.guest.name)))));

@@ -42,6 +42,7 @@ export const NAME_PARTS = {
     + 'apellidos primero',
   second_last_name: 'second surname, second last name, zweiter nachname, segundo apellido, '
     + 'apellido materno, secondo cognome, tweede achternaam, apellidos segundo',
+  name_suffix: 'suffix, name suffix, namenssuffix, suffixe, sufijo, suffisso, achtervoegsel',
 };
 /** Each of these headers means the whole name, or the part that no other column has. */
 export const ANY_NAME = 'name, names, nom, nombre, nombres, nome, naam';
@@ -74,6 +75,7 @@ export const PERSON_COLUMNS = {
       + 'winner last name, buyer last name'],
   },
   second_last_name: { label: texts.importing.secondLastName, names: [NAME_PARTS.second_last_name] },
+  name_suffix: { label: texts.importing.nameSuffix, names: [NAME_PARTS.name_suffix] },
   email: {
     label: texts.account.email,
     names: [`${EMAIL_NAMES}, email primary, primary email, guest email, bidder email, `
@@ -92,11 +94,21 @@ function joined(...parts) {
 }
 
 /**
+ * The whole name, with a suffix such as "Jr." at its end.
+ * @param {import('../sheets/cell_reader.js').CellReader} cells
+ */
+export function readName(cells) {
+  const [name, suffix] = [nameBeforeSuffix(cells), cells.optionalText('name_suffix')];
+  const isMissing = wordsOf(suffix).some((word) => !wordsOf(name).includes(word));
+  return name !== '' && isMissing ? joined(name, suffix) : name;
+}
+
+/**
  * Joins the parts of a name. A column "Name" can have the whole name, or the part that the other
  * columns lack.
  * @param {import('../sheets/cell_reader.js').CellReader} cells
  */
-export function readName(cells) {
+function nameBeforeSuffix(cells) {
   const [name, first, surname] = ['name', 'first_name', 'last_name'].map((field) => (
     joined(cells.text(field))));
   const last = joined(surname, cells.optionalText('second_last_name'));

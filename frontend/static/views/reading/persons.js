@@ -25,6 +25,7 @@ import {
 const FULL_NAME = /^\p{Lu}[\p{L}'’.-]*,?(?: [\p{L}'’.&-]+,?){0,5} \p{Lu}[\p{L}'’.-]+$/u;
 const NO_NAME = /[\d@]|\b(?:inc|ltd|llc|gmbh)\b/i;
 const KNOWN_OWNER = new RegExp(`${COMPANION.source}|${ROLE.source}|\\d|ticket|second`, 'g');
+const ADDITIONS = ['middle_name', 'second_last_name', 'name_suffix'];
 const PERSONS_SEEN = 20;
 const KIND_OF_EMAIL = anyWord('primary|secondary|home|work|business|personal|other|alternat\\w+',
   'address|privat\\w*|primare?|sekundare?|zweite|geschaftlich|dienstlich|adresse|principale?',
@@ -90,7 +91,7 @@ function personOf(column, emails) {
 const has = ({ parts }, field) => parts.some((part) => part.field === field);
 /** @type {(person: Person, field: string) => boolean} */
 const hasOnly = ({ parts }, field) => (
-  parts.every((part) => part.field === field || part.field === 'middle_name'));
+  parts.every((part) => [field, 'middle_name', 'name_suffix'].includes(part.field)));
 
 /**
  * Adds the parts of `rest` to the person if they complete one name, although their headers differ:
@@ -102,7 +103,7 @@ function absorbs(person, rest) {
   const isNumbered = /^\d?$/.test(rest.owner);
   if ([person, rest].some(({ isSure, owner }) => !isSure || COMPANION.test(owner))) return false;
   const surname = person.parts.find(({ field }) => field === 'last_name');
-  if (rest.parts.every(({ field }) => field === 'middle_name' || field === 'second_last_name')) {
+  if (rest.parts.every(({ field }) => ADDITIONS.includes(field))) {
     person.parts.push(...rest.parts);
   } else if (!hasOnly(rest, 'last_name')) return false;
   else if (surname === undefined && (isNumbered || hasOnly(person, 'first_name'))) {

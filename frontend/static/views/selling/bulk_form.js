@@ -4,7 +4,7 @@
 import { findBidder } from '../../connection/paddles.js';
 import { placeBids, reasonOfBulkResult } from '../../connection/writes.js';
 import { decimalSignIn, decimalSignOf, readAmount } from '../../format/amounts.js';
-import { textOfFile } from '../../format/csv.js';
+import { UNREADABLE } from '../../format/file_text.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
 import { readCsv } from '../../format/sheets/csv_lines.js';
 import { bytesOf, shortened } from '../../format/text.js';
@@ -20,6 +20,8 @@ import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { VirtualList } from '../../parts/virtual_list.js';
 import { isOpen } from '../../state/auction.js';
 import { texts } from '../../texts/staff_texts.js';
+import { quoteProblemOf } from '../sheets/cell_reader.js';
+import { EncodingQuestion } from '../sheets/questions/encoding_question.js';
 
 export class BulkForm {
   #store;
@@ -30,6 +32,7 @@ export class BulkForm {
     placeholder: 'alice, 60\nbob, 72.50',
   }), texts.selling.bidsHint);
   #file = new FileField(texts.selling.csvFile, 'file');
+  #encoding = new EncodingQuestion();
   #button = element('button', { className: 'button button-primary' });
   #list = new VirtualList(texts.selling.lines, rowOf);
   // Asks for the decimal sign if all amounts are like 1.250.
@@ -48,7 +51,8 @@ export class BulkForm {
     const status = statusLine();
     this.#list.root.classList.add('bulk-rows');
     this.root = element('form', { id: 'bulk-form', noValidate: true, autocomplete: 'off' },
-      this.#picker.root, this.#lines.root, this.#file.root, this.#list.root, this.#question,
+      this.#picker.root, this.#lines.root, this.#file.root, this.#encoding.root,
+      this.#list.root, this.#question,
       element('div', { className: 'form-end' }, this.#button, status));
     this.#status = new FormStatus(this.root);
     this.#picker.input.addEventListener('input', () => this.#preview());
@@ -112,8 +116,10 @@ export class BulkForm {
       this.#file.showProblem(texts.selling.fileTooLarge({ megabytes }));
       return;
     }
+    const text = await this.#encoding.read(file);
+    if (text === null || this.#status.busy) return;
     this.#decimal = null;
-    this.#lines.control.value = textOfFile(new Uint8Array(await file.arrayBuffer()));
+    this.#lines.control.value = text;
     this.#preview();
   }
 
@@ -154,7 +160,8 @@ export class BulkForm {
 }
 
 // An amount with a comma must be quoted, otherwise it is read as two cells.
-function readLine({ number, cells, hasOpenQuote }, identity, notation) {
+function readLine(line, identity, notation) {
+  const { number, cells, hasOpenQuote } = line;
   const [written = '', text = '', ...more] = cells;
   const account = identity.readBidder(written);
   const bidder = account ?? written;
@@ -163,7 +170,8 @@ function readLine({ number, cells, hasOpenQuote }, identity, notation) {
     line: number, bidder, amount, outcome: null, problem: problem ?? null, choices,
     shown: amount === undefined ? text : formatMoney(amount, notation.currency),
   };
-  if (hasOpenQuote) row.problem = texts.importing.openQuote;
+  if (hasOpenQuote) row.problem = quoteProblemOf(line);
+  else if (bidder.includes(UNREADABLE)) row.problem = texts.importing.unreadable;
   else if (bidder === '') row.problem = texts.selling.noBidder;
   else if (account === null) row.problem = texts.selling.sellerWanted;
   else if (bytesOf(bidder).length > BIDDER_BYTES) row.problem = texts.selling.tooLong;

@@ -1,12 +1,16 @@
 // Draws an SVG file into a canvas. The browser loads it as an image, and so neither runs its
 // scripts nor fetches what it refers to.
 
+import { readText } from '../../format/file_text.js';
 import { element } from '../../parts/element.js';
 
 const BEGINNING_SEEN = 65_536; // bytes
 // The area in which a drawing without any size is looked for, in its own units.
 const AREA_SEARCHED = { left: 0, top: 0, width: 4_096, height: 4_096 };
 const ROOT = /<!--[^]*?(?:-->|$)|<(?:\w+:)?svg(?=[\s>])(?:[^<>"']|"[^"]*"|'[^']*')*>/g;
+const DECLARATION = /^\s*<\?xml\s[^>]*>/;
+// An unreadable character in a comment or in the name of a layer does no harm.
+const GARBLED_WORDS = /<(?:text|\/?tspan|textPath)\b[^<>]*>[^<]*\ufffd/;
 /** @type {Record<string, number>} */
 const PIXELS = { '': 1, px: 1, pt: 4 / 3, pc: 16, mm: 96 / 25.4, cm: 96 / 2.54, in: 96, em: 16 };
 
@@ -20,17 +24,8 @@ function rootOf(text) {
 
 /** @param {Blob} file */
 export async function isSvg(file) {
-  const beginning = await textOf(file.slice(0, BEGINNING_SEEN));
+  const beginning = await readText(file.slice(0, BEGINNING_SEEN));
   return /^\s*</.test(beginning) && rootOf(beginning) !== undefined;
-}
-
-/** @param {Blob} file */
-async function textOf(file) {
-  const bytes = new Uint8Array(await file.arrayBuffer());
-  const declared = /^<\?xml[^>]*(?:8859|1252)/.test(new TextDecoder().decode(bytes.slice(0, 99)));
-  const encoding = { 0xff: 'utf-16le', 0xfe: 'utf-16be' }[bytes[0]];
-  return new TextDecoder(encoding ?? (declared ? 'latin1' : 'utf-8')).decode(bytes)
-    .replace(/^\s*<\?xml\s[^>]*>/, '');
 }
 
 /** @param {string} names */
@@ -116,12 +111,13 @@ function paintedBox(canvas, box) {
 }
 
 /**
- * Rejects if the file is damaged, or draws nothing.
+ * Rejects if the file is damaged, draws nothing, or draws words that are not UTF-8.
  * @param {Blob} file
  * @param {number} longest side in pixels
  */
 export async function drawSvg(file, longest) {
-  const text = await textOf(file);
+  const text = (await readText(file)).replace(DECLARATION, '');
+  if (GARBLED_WORDS.test(text)) throw new Error('the words of the drawing are not UTF-8');
   const box = boxOf(rootOf(text)?.[0] ?? '');
   const canvas = await drawn(text, box ?? AREA_SEARCHED, longest);
   const painted = paintedBox(canvas, box ?? AREA_SEARCHED);

@@ -2,11 +2,14 @@
 
 import { decimalSignOf, readAmount } from '../../format/amounts.js';
 import { readWrittenTime } from '../../format/dates.js';
+import { UNREADABLE } from '../../format/file_text.js';
 import { decimalsOf, formatChoices, formatFullTime, formatMoney } from '../../format/locale.js';
 import { filledCells, letterOf } from '../../format/sheets/columns.js';
 import { shortened } from '../../format/text.js';
+import { IMPORT_TICKS } from '../../limits.js';
 import { TEXT_FIELDS } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
+import { readGroups } from './questions/groups.js';
 import { amountNotation, dayNotation, doubtfulSignOf } from './notation.js';
 
 /** @typedef {import('../../format/sheets/columns.js').Column} Column */
@@ -24,18 +27,26 @@ import { amountNotation, dayNotation, doubtfulSignOf } from './notation.js';
 
 /**
  * How the file writes numbers, days and the names of columns, if the user has said so.
- * `ticked` has her choices for each Ticking.
+ * `ticked` has her choices for each Ticking, and `earlier` those that she has made for other files.
+ * `fillsDown` says whether an empty cell of a table or a category repeats the one above it.
  * @typedef {{decimal?: string | null, order?: string | null, hasNames?: boolean,
- *   ticked?: Record<string, string[]>}} Answers
+ *   ticked?: Record<string, string[]>, earlier?: import('./questions/kept_ticks.js').Tick[],
+ *   fillsDown?: boolean}} Answers
  */
 /**
  * A question whose answer is any number of its texts. `count` is the number of lines with a text.
  * @typedef {object} Ticking
  * @property {string} key
  * @property {string} words
- * @property {{text: string, count: number, isTicked: boolean}[]} choices
+ * @property {{text: string, count?: number, isProposed: boolean, isTicked: boolean}[]} choices
+ * @property {boolean} isPersonal its texts are about guests, so the browser does not keep them
  */
-/** @typedef {{words: string, choices: {words: string, answer: Answers}[]}} Question */
+/**
+ * @typedef {object} Question
+ * @property {string} words
+ * @property {{words: string, answer: Answers}[]} choices
+ * @property {boolean} [holds] nothing can be saved until it is answered
+ */
 
 const CELL_SHOWN = 40;
 const NOTHING = /^(?:[-–—]+|n\/?a|none|null|no|keine?r?|nein|ohne)$/i;
@@ -71,12 +82,18 @@ export function isAmount(cell) {
   return amount !== undefined || choices !== undefined;
 }
 
+/** @param {Line} line with a misplaced quotation mark */
+export function quoteProblemOf({ number, lastNumber = number }) {
+  return lastNumber === number ? texts.importing.openQuote
+    : texts.importing.openQuoteUpTo({ line: lastNumber });
+}
+
 /** What all lines of a sheet have in common. */
 export class SheetReader {
   /** @type {Map<string, Column[]>} */
   #columns = new Map();
-  /** @type {Question | null} the first one */
-  question = null;
+  /** @type {Question | null} the first one about a cell */
+  cellQuestion = null;
   /** @type {Ticking[]} */
   tickings = [];
 
@@ -98,6 +115,7 @@ export class SheetReader {
       this.columns(field).flatMap(({ index }) => grid.lines.map(({ cells }) => cells[index]))
     )).filter((cell) => typeof cell === 'string');
     this.answers = answers;
+    this.groups = readGroups(grid, answers.fillsDown);
     this.decimals = amountNotation(textsOf(amounts), answers.decimal);
     this.days = dayNotation(textsOf(times), answers.order);
     // Some programs write each whole number as 12.0, also the numbers of lots and cards.
@@ -110,6 +128,12 @@ export class SheetReader {
     this.usualWidth = lengths[Math.floor(lengths.length / 2)] ?? 0;
   }
 
+  /** The question to show. One that need not be answered must not hide another. */
+  get question() {
+    const ofGroups = this.groups?.question ?? null;
+    return ofGroups?.holds ? ofGroups : this.cellQuestion ?? ofGroups;
+  }
+
   /** @param {string} field */
   columns(field) { return this.#columns.get(field) ?? []; }
 
@@ -117,17 +141,24 @@ export class SheetReader {
   has(field) { return this.#columns.has(field); }
 
   /**
-   * Returns the ticked texts. Until the user has changed them, these are the proposed ones.
+   * Returns the ticked texts. Until the user has changed them, these are her answers to the same
+   * question about an earlier file, or else the proposed ones.
    * @param {string} key
    * @param {string} words
-   * @param {{text: string, count: number, isProposed: boolean}[]} choices
+   * @param {Omit<Ticking['choices'][number], 'isTicked'>[]} choices
    */
-  askToTick(key, words, choices) {
-    const ticked = new Set(this.answers.ticked?.[key]
-      ?? choices.filter(({ isProposed }) => isProposed).map(({ text }) => text));
-    this.tickings.push(
-      { key, words, choices: choices.map((one) => ({ ...one, isTicked: ticked.has(one.text) })) });
-    return ticked;
+  askToTick(key, words, choices, { isPersonal = false } = {}) {
+    const { ticked, earlier = [] } = this.answers;
+    const kept = new Map(earlier.filter((tick) => tick.words === words)
+      .map(({ text, isTicked }) => [text, isTicked]));
+    const all = choices.map((one, i) => {
+      const given = i < IMPORT_TICKS ? ticked?.[key]?.includes(one.text) : undefined;
+      return { ...one, isTicked: given ?? kept.get(one.text) ?? one.isProposed };
+    });
+    if (all.length > 0) {
+      this.tickings.push({ key, words, isPersonal, choices: all.slice(0, IMPORT_TICKS) });
+    }
+    return new Set(all.filter(({ isTicked }) => isTicked).map(({ text }) => text));
   }
 }
 
@@ -153,7 +184,7 @@ export class CellReader {
     this.line = line.number;
     this.isEntry = line.isEntry === true;
     this.filled = filledCells(line).map(String);
-    if (line.hasOpenQuote) this.problems.push(texts.importing.openQuote);
+    if (line.hasOpenQuote) this.problems.push(quoteProblemOf(line));
     else this.#checkShape();
     this.#checkValues();
     this.isBroken = this.problems.length > 0;
@@ -173,7 +204,9 @@ export class CellReader {
 
   /** @param {Column} column */
   #cellIn(column) {
-    const cell = this.#cells[column.index] ?? '';
+    const { groups } = this.#sheet;
+    const inherited = groups?.column === column ? groups.inherited.get(this.line) : undefined;
+    const cell = inherited ?? this.#cells[column.index] ?? '';
     if (GROUPED[column.field ?? '']?.test(String(cell))) return String(cell).replace(/\D/, '');
     return this.#sheet.withPoint.has(column) ? String(cell).replace(WITH_POINT, '$1') : cell;
   }
@@ -294,12 +327,17 @@ export class CellReader {
    * @param {Question['choices'] | undefined} choices
    */
   #ask(text, problem, choices) {
-    if (choices !== undefined) this.#sheet.question ??= { words: `${text}: ${problem}`, choices };
+    if (choices === undefined) return;
+    this.#sheet.cellQuestion ??= { words: `${text}: ${problem}`, choices };
   }
 
   #checkValues() {
     for (const { index, field } of this.#sheet.grid.columns) {
       if (field === null) continue;
+      if (String(this.#cells[index]).includes(UNREADABLE)) {
+        this.refuse(field, texts.importing.unreadable);
+        this.#void.add(field);
+      }
       const isError = ERROR.test(String(this.#cells[index]));
       if (!isError && !this.#looks[index]?.isUncalculated) continue;
       this.refuse(field, isError ? texts.importing.cellError : texts.importing.uncalculated);

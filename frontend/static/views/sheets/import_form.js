@@ -18,6 +18,9 @@ import { texts } from '../../texts/staff_texts.js';
 import { problemOf } from '../selling/image_field.js';
 import { nameOf } from './cell_reader.js';
 import { ColumnPanel, samplesOf } from './column_panel.js';
+import { DialectQuestion } from './questions/dialect_question.js';
+import { EncodingQuestion } from './questions/encoding_question.js';
+import { loadTicks, saveTicks } from './questions/kept_ticks.js';
 import { RowTable } from './row_table.js';
 import { stopsImport } from './server_lots.js';
 import { excessOf, sheetsOfFile, sheetsOfText } from './sheet_files.js';
@@ -68,7 +71,7 @@ import { TickingPanel } from './ticking_panel.js';
  *   tickings?: import('./cell_reader.js').Ticking[]}} plan
  * @property {(rows: Planned[]) => string[][]} facts for the summary, each with its name
  * @property {(created: number, changed: number) => string} actionWords
- * @property {(count: number, rows: Planned[]) => string} [consentWords]
+ * @property {(count: number) => string} [consentWords]
  * @property {(rows: Planned[], progress: Progress) => Promise<void>} apply
  * @property {(rows: Planned[]) => string} resultWords
  */
@@ -127,16 +130,19 @@ export class ImportForm {
   #loads = 0;
   #loading = Promise.resolve();
   #isLoaded = false;
-  #isHeld = false; // by a question about a column, or a wrong option
+  #isHeld = false; // by a question, or a wrong option
   #problem = element('p', { className: 'field-problem data', role: 'alert' });
+  #encoding = new EncodingQuestion();
+  #dialect = new DialectQuestion((text, dialect) => this.#use(sheetsOfText(text, dialect)));
   #sheet = new Field(texts.importing.sheet, select('sheet', {}));
   #columns = new ColumnPanel((index, field) => {
     this.#assign(index, field);
     this.preview();
   });
   #question = element('p', { className: 'import-question data', hidden: true });
-  #tickings = new TickingPanel((key, ticked) => {
-    this.#answers.ticked = { ...this.#answers.ticked, [key]: ticked };
+  #tickings = new TickingPanel((ticking, ticked) => {
+    this.#answers.ticked = { ...this.#answers.ticked, [ticking.key]: ticked };
+    if (!ticking.isPersonal) saveTicks(ticking, ticked);
     this.preview();
   });
   #hasNames = check('has_names', texts.importing.hasNames);
@@ -175,6 +181,8 @@ export class ImportForm {
       'form',
       { id, className: 'import-form', noValidate: true, autocomplete: 'off' },
       drop,
+      this.#encoding.root,
+      this.#dialect.root,
       ...(kind.options ?? []),
       this.#sheet.root,
       this.#hasNames.root,
@@ -205,10 +213,10 @@ export class ImportForm {
     // lines.
     paste.addEventListener('paste', (event) => {
       event.preventDefault();
-      this.#use(sheetsOfText(event.clipboardData?.getData('text/plain') ?? '', this.#kind.fields));
+      this.#use(sheetsOfText(event.clipboardData?.getData('text/plain') ?? ''));
     });
     this.root.addEventListener('input', (/** @type {Event} */ { target }) => {
-      if (target === paste) this.#use(sheetsOfText(paste.value, this.#kind.fields));
+      if (target === paste) this.#use(sheetsOfText(paste.value));
       else if (target === this.#consent.control) this.#drawButton();
       else if (target === this.#sheet.control) this.#begin();
       else if (target === this.#hasNames.control) {
@@ -242,9 +250,11 @@ export class ImportForm {
       const none = [];
       this.#sheets = none;
       this.#begin();
-      const sheets = await sheetsOfFile(others[0], this.#kind.fields)
+      this.#encoding.withdraw();
+      const sheets = await sheetsOfFile(others[0], this.#encoding)
         .catch(() => texts.importing.otherFormat);
-      if (this.#sheets === none) await this.#use(sheets); // unless another file came meanwhile
+      // Another file may have come meanwhile.
+      if (sheets !== null && this.#sheets === none) await this.#use(sheets);
     } else this.preview();
     const problem = taken.find(Boolean);
     if (problem) setText(this.#problem, problem);
@@ -253,6 +263,7 @@ export class ImportForm {
   /** @param {Sheet[] | string} sheets or why there are none */
   async #use(sheets) {
     if (this.busy) return;
+    this.#encoding.withdraw();
     const isProblem = typeof sheets === 'string';
     this.#sheets = isProblem ? [] : sheets;
     const known = this.#sheets.map((sheet) => (
@@ -272,7 +283,7 @@ export class ImportForm {
 
   #begin() {
     this.#chosen = new Map();
-    this.#answers = {};
+    this.#answers = { earlier: loadTicks() };
     this.preview();
   }
 
@@ -339,8 +350,9 @@ export class ImportForm {
     const lacking = required.filter(
       (wanted) => !grid.columns.some(({ field }) => wanted.includes(field ?? '')),
     );
+    const isSeparatorOpen = this.#dialect.show(sheet, grid);
     let problem = excessOf(grid);
-    const isReadable = problem === '' && grid.lines.length > 0;
+    const isReadable = problem === '' && grid.lines.length > 0 && !isSeparatorOpen;
     if (isReadable && lacking.length > 0) {
       problem = texts.importing.columnsWanted(
         { names: formatChoices(lacking.map(([field]) => fields[field].label)),
@@ -351,9 +363,10 @@ export class ImportForm {
       isReadable && lacking.length === 0 ? this.#kind.plan(grid, this.#answers) : {});
     this.#rows = rows;
     this.#columns.show(isReadable ? grid.columns : [], fields, note);
-    if (grid.isUnsure && grid.head !== null) this.#ask(undefined, namesQuestion(grid.head));
+    if (isSeparatorOpen) this.#ask(undefined, null);
+    else if (grid.isUnsure && grid.head !== null) this.#ask(undefined, namesQuestion(grid.head));
     else this.#ask(isReadable ? doubts[0] : undefined, question);
-    this.#isHeld = isBlocked || grid.isUnsure || doubts.length > 0;
+    this.#isHeld = isBlocked || grid.isUnsure || doubts.length > 0 || Boolean(question?.holds);
     this.#tickings.show(doubts.length > 0 ? [] : tickings);
     this.#table.show(rows, this.#results);
     this.#drawButton();
@@ -428,7 +441,7 @@ export class ImportForm {
     const doubtful = this.#pending.filter(({ needsConsent }) => needsConsent);
     this.#consent.root.hidden = doubtful.length === 0;
     const label = /** @type {Node} */ (this.#consent.root.lastChild);
-    label.textContent = this.#kind.consentWords?.(doubtful.length, doubtful) ?? '';
+    label.textContent = this.#kind.consentWords?.(doubtful.length) ?? '';
     const ready = this.#ready;
     const created = ready.filter(({ state }) => state === 'new').length;
     this.#button.hidden = ready.length === 0 || this.#isHeld;

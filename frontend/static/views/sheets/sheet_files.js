@@ -1,15 +1,12 @@
 // Opens the file or the pasted cells of an import.
 
 import { importEntry } from '../../connection/modules.js';
-import { textOfFile } from '../../format/csv.js';
 import { formatWhole } from '../../format/locale.js';
-import { nameTest } from '../../format/sheets/columns.js';
 import { readCsv } from '../../format/sheets/csv_lines.js';
 import { isVcards, readVcards } from '../../format/sheets/vcards.js';
 import { IMPORT_COLUMNS, IMPORT_FILE_BYTES, IMPORT_LINES } from '../../limits.js';
 import { texts } from '../../texts/staff_texts.js';
 
-/** @typedef {import('../../format/sheets/columns.js').Fields} Fields */
 /** @typedef {import('../../format/sheets/csv_lines.js').Sheet} Sheet */
 
 // Lines allowed beyond IMPORT_LINES, for a title, notes and the header.
@@ -18,18 +15,20 @@ const tooLarge = () => texts.selling.fileTooLarge(
   { megabytes: formatWhole(IMPORT_FILE_BYTES / 1024 / 1024) });
 
 /**
- * Resolves with the sheets, or with a sentence.
+ * Resolves with the sheets, with a sentence, or with null if the question is withdrawn.
  * @param {File} file
- * @param {Fields} fields
- * @returns {Promise<Sheet[] | string>}
+ * @param {import('./questions/encoding_question.js').EncodingQuestion} encoding
+ * @returns {Promise<Sheet[] | string | null>}
  */
-export async function sheetsOfFile(file, fields) {
+export async function sheetsOfFile(file, encoding) {
   if (file.size > IMPORT_FILE_BYTES) return tooLarge();
-  const bytes = await file.arrayBuffer().then((buffer) => new Uint8Array(buffer), () => null);
-  if (bytes === null) return texts.importing.otherFormat;
+  const bytes = new Uint8Array(await file.arrayBuffer());
   const beginning = String.fromCharCode(...bytes.subarray(0, 4));
   if (['\xd0\xcf\x11\xe0', '%PDF'].includes(beginning)) return texts.importing.otherFormat;
-  if (beginning !== 'PK\x03\x04') return sheetsOfText(textOfFile(bytes), fields);
+  if (beginning !== 'PK\x03\x04') {
+    const text = await encoding.read(file);
+    return text === null ? null : sheetsOfText(text);
+  }
   /** @type {typeof import('../../format/sheets/workbook.js') | null} */
   const module = await importEntry('workbook');
   if (module === null) return texts.errors.unreachable;
@@ -40,14 +39,14 @@ export async function sheetsOfFile(file, fields) {
 
 /**
  * @param {string} text
- * @param {Fields} fields
+ * @param {import('../../format/sheets/csv_lines.js').Dialect} [dialect]
  * @returns {Sheet[] | string}
  */
-export function sheetsOfText(text, fields) {
+export function sheetsOfText(text, dialect) {
   if (text.length > IMPORT_FILE_BYTES) return tooLarge();
   if (text.includes('\0')) return texts.importing.otherFormat;
   if (isVcards(text)) return [readVcards(text, IMPORT_LINES)];
-  return [readCsv(text, IMPORT_LINES + MORE_LINES, nameTest(fields))];
+  return [readCsv(text, IMPORT_LINES + MORE_LINES, dialect)];
 }
 
 /**
