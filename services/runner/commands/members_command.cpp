@@ -1,8 +1,6 @@
 #include "services/runner/commands/members_command.h"
 
 #include <cstdint>
-#include <functional>
-#include <future>
 #include <stdexcept>
 #include <string_view>
 #include <utility>
@@ -75,20 +73,14 @@ std::string state_of(const nlohmann::json& member, const nlohmann::json& cluster
 // `asked` is the status of the node that has listed the members.
 std::string member_lines(const Settings& settings, const nlohmann::json& members,
                          nlohmann::json asked) {
-    std::vector<std::future<nlohmann::json>> statuses;
-    for (const auto& member : members) {
-        statuses.push_back(std::async(std::launch::async, status_at, std::cref(settings),
-                                      member.value("url", "")));
-    }
     std::string lines;
-    for (std::size_t i = 0; i < members.size(); ++i) {
-        const nlohmann::json& member = members[i];
+    for (const auto& member : members) {
         const bool leads = member.at("id") == asked["leader_id"];
         const std::string url = member.value("url", "");  // empty for a single machine
+        const nlohmann::json status = url.empty() ? asked : status_at(settings, url);
         lines += json_text(member.at("id")) + " " + (leads ? "leader" : member.value("role", "")) +
                  " " + (url.empty() ? "-" : url) + " " +
-                 state_of(member, asked["cluster_id"], url.empty() ? asked : statuses[i].get()) +
-                 "\n";
+                 state_of(member, asked["cluster_id"], status) + "\n";
     }
     return lines;
 }

@@ -1,4 +1,4 @@
-// The end of each node's copy of the log. Only operators get the entries, so it is hidden for others.
+// The end of each node's copy of the log. Only operators get the entries.
 
 import { formatWhole } from '../../format/locale.js';
 import { CLUSTER_NODES_SHOWN } from '../../limits.js';
@@ -13,7 +13,8 @@ const TONES = { committed: 'good', uncommitted: 'waiting', stale: 'bad' };
 export class LogsPanel {
   #list = element('div', { className: 'stack' });
   #rows = new KeyedList(this.#list);
-  root = element('section', { className: 'panel', id: 'logs', ariaLabel: words.title, hidden: true },
+  root = element('section',
+    { className: 'panel', id: 'logs', ariaLabel: words.title, hidden: true },
     element('h3', { textContent: words.title }),
     element('p', { className: 'note', textContent: words.about }), this.#list);
 
