@@ -42,6 +42,16 @@ function stateOf({ index, term }, node, all) {
 }
 
 /**
+ * The name of a command can break between its words, as in Finish|Transaction.
+ * @param {Api.LogEntry} entry
+ */
+function kindOf({ command, kind }) {
+  if (command === undefined) return element('span', { textContent: KINDS[kind] });
+  const parts = command.split(/(?=[A-Z])/).flatMap((word) => [word, element('wbr')]);
+  return element('span', { className: 'data' }, ...parts);
+}
+
+/**
  * @param {Api.Node} node
  * @param {Api.LogEntry[]} all
  * @param {number[]} indexes those of all entries, ascending
@@ -55,7 +65,7 @@ function logOf(node, all, indexes) {
     const item = element('li', { className: 'log-entry' },
       element('strong', { textContent: formatWhole(entry.index) }),
       element('span', { textContent: texts.operators.termNumber({ term: entry.term }) }),
-      element('span', { className: 'data', textContent: entry.command ?? KINDS[entry.kind] }),
+      kindOf(entry),
       element('span', { className: 'log-entry-state', textContent: words[state] }));
     item.dataset.tone = TONES[state];
     item.style.setProperty('--column', String(column));
