@@ -5,7 +5,7 @@ import { test } from 'node:test';
 
 import { eventually, expectCount, expectText, SLOWNESS } from '../harness/expect.mjs';
 import {
-  happened, leanAuction, POLL, replayed, scenarios, STREAM, streamEvent,
+  happened, leanAuction, replayed, scenarios, STREAM, streamEvent,
 } from '../harness/scenarios.mjs';
 import { GavelProcess } from '../servers/gavel_process.mjs';
 import { SwitchingProxy } from '../servers/switching_proxy.mjs';
@@ -51,18 +51,18 @@ const behindProxy = { launch: () => SwitchingProxy.to(server().dashboardUrl) };
 }
 
 scenario('a silent stream is replaced and resumed', async (dashboard, gavel) => {
-  await dashboard.page.route(POLL, (route) => route.abort());
+  const release = gavel.proxy.hold();
   const again = dashboard.page.waitForRequest(STREAM);
   await dashboard.page.clock.runFor(42_000); // with all timers, so that the page does not “sleep”
   const resumed = new URL((await again).url());
   assert.match(resumed.searchParams.get('last_event_id'), /^.+-\d+\.\d+$/);
+  release();
   await expectText(dashboard.connection, 'Live');
   const { id } = await gavel.createAuction({ name: 'After the silence', starting_bid: 5 });
   await expectCount(dashboard.card('After the silence'), 1);
   await gavel.closeAuction(id);
 }, {
-  newContext: true,
-  // Only the page's clock changes; the server's pings follow real time.
+  launch: () => GavelProcess.launch({ streamDelayMs: 0 }),
   beforeLoad: (page) => page.clock.install(),
 });
 

@@ -18,8 +18,11 @@ async function openProxy(t) {
   return proxy;
 }
 
+// Any of the browser's tabs can be the one that has the stream.
 async function returnToStream({ page }, release) {
-  const resumed = page.waitForRequest(/stream\?.*last_event_id=/, { timeout: WITHIN_MS });
+  const resumed = page.context().waitForEvent('request', {
+    predicate: (request) => /stream\?.*last_event_id=/.test(request.url()), timeout: WITHIN_MS,
+  });
   release();
   await resumed;
 }
@@ -50,7 +53,7 @@ test('a guest whose stream is held from the start has current pages, and gets it
   await expectText(second.price, /^£200/);
 
   await returnToStream(ann, release);
-  await ann.page.route(POLL, (route) => route.abort());
+  await ann.page.context().route(POLL, (route) => route.abort());
   await bob.placeBid(room.ids[0], 300);
   await expectText(second.price, /^£300/);
   await expectCount(second.bids, 4);
