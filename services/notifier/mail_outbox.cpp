@@ -23,8 +23,8 @@ std::optional<int> place_in_payment(Notice::Kind kind) {
         kind == Kind::charge_succeeded) {
         return 0;
     }
-    if (kind == Kind::payment_received) return 1;
-    if (kind == Kind::invoice_issued) return 2;
+    if (kind == Kind::invoice_issued) return 1;
+    if (kind == Kind::payment_received) return 2;
     return kind == Kind::gift_receipt ? std::optional(3) : std::nullopt;
 }
 

@@ -174,8 +174,10 @@ Mail Draft::own_mail(const Letterhead& head, const std::string& link_secret, std
                      const Enclosure& enclosure) const {
     const std::string key = can_be_turned_off(kind_) ? holder_.text("key") : "";
     if (!event_.is_null()) {
+        const MailText papers =
+            enclosure.payment.empty() ? enclosure.text : '\n' + enclosure.payment + enclosure.text;
         return event_mail(head, {kind_, sum_, event_, papers_.front(), holder_.account,
-                                 holder_.text("name"), link_secret, key, unix_us, enclosure.text});
+                                 holder_.text("name"), link_secret, key, unix_us, papers});
     }
     if (Notice::is_about_card(kind_)) {
         return card_mail(head, kind_, papers_.front(), link_secret, enclosure);

@@ -142,15 +142,13 @@ std::string about_payment(const Letterhead& head, const char* key, const nlohman
 }  // namespace
 
 void Enclosure::add(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper) {
-    text += "\n";
-    if (kind == Notice::Kind::invoice_issued) {
-        has_invoice = true;
-        text += invoice_text(head, paper);
-    } else if (kind == Notice::Kind::gift_receipt) {
-        text += gift_receipt_text(head, paper);
-    } else {
-        text += about_payment(head, "payment.received", paper) + '\n';
+    if (kind == Notice::Kind::payment_received) {
+        payment = about_payment(head, "payment.received", paper) + "\n\n";
+        return;
     }
+    const bool is_invoice = kind == Notice::Kind::invoice_issued;
+    has_invoice |= is_invoice;
+    text += "\n" + (is_invoice ? invoice_text(head, paper) : gift_receipt_text(head, paper));
 }
 
 MailButton invoices_button(const Letterhead& head, const std::string& link_secret) {
@@ -160,7 +158,8 @@ MailButton invoices_button(const Letterhead& head, const std::string& link_secre
 Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& invoices,
                    const std::string& link_secret, const std::string& unsubscribe_key,
                    const Enclosure& enclosure) {
-    MailText text = thanks_text(head, invoices.front(), false);
+    MailText text =
+        enclosure.payment.empty() ? thanks_text(head, invoices.front(), false) : enclosure.payment;
     for (const auto& invoice : invoices) {
         text += (&invoice == &invoices.front() ? "" : "\n") + invoice_text(head, invoice);
     }
@@ -202,6 +201,7 @@ Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& 
                         : is_order ? "card.orderPaid"
                                    : "card.charged") +
                     "\n\n";
+    text += enclosure.payment;
     if (has_failed && card.contains("problem")) text += say("card.saveAnother") + "\n\n";
     if (is_order) {
         bool is_gift = false;
@@ -237,7 +237,7 @@ Mail bill_payment_mail(const Letterhead& head, const nlohmann::json& paper,
     MailText text =
         about_payment(head, is_undone ? "payment.undone" : "payment.received", paper) + '\n';
     const bool shows_bill = is_undone ? !invoice.at("lines").empty() : invoice.at("balance") <= 0;
-    if (shows_bill && !enclosure.has_invoice) text += "\n" + bill_text(head, invoice, invoice);
+    if (shows_bill) text += "\n" + bill_text(head, invoice, invoice);
     const char* const subject = is_undone ? "payment.undoneSubject" : "card.orderPaidSubject";
     return head.payment_mail(about_payment(head, subject, paper), text + enclosure.text, "",
                              invoices_button(head, link_secret), "");

@@ -72,7 +72,8 @@ struct Enclosure {
     // otherwise as for bill_payment_mail().
     void add(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper);
 
-    MailText text;
+    std::string payment;  // the paragraph that confirms it, which precedes an invoice
+    MailText text;        // the documents
     bool has_invoice = false;
 };
 

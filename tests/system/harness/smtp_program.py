@@ -10,6 +10,7 @@ import json
 import logging
 import ssl
 import sys
+import warnings
 from pathlib import Path
 
 from aiosmtpd.handlers import Mailbox
@@ -102,5 +103,7 @@ async def serve(port: int, folder: Path, tls: str) -> None:
 
 
 if __name__ == "__main__":
-    logging.disable(logging.WARNING)  # each login warns of a deprecation within aiosmtpd
+    # aiosmtpd logs a deprecation for each login, and an error if Gavel rejects the certificate.
+    logging.disable(logging.ERROR)
+    warnings.filterwarnings("ignore", "Requiring AUTH")  # it does not notice implicit TLS
     asyncio.run(serve(int(sys.argv[1]), Path(sys.argv[2]), sys.argv[3]))

@@ -64,7 +64,7 @@ class BillMails(ItemsTest, MachinesTest):
         self.pay_on_card_page(
             self.ask("POST", self.bill + "/checkout", {}, headers=self.ann.headers)["url"])
         [(subject, text)] = self.new_mails()
-        self.assertEqual(subject, THANKS)
+        self.assertEqual(subject, "Invoice 1 from Friends")
         self.assertRegex(text, r"^Friends has received £424.50 by card .* Invoice 1, .* Total: "
                                r"£424.50 .* Open balance: £0.00 Gift receipt G1.* Your gift: £195")
         invoice = self.invoice(self.bill)

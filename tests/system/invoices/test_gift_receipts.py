@@ -90,7 +90,8 @@ class Receipts(ReceiptsTest):
         self.order(self.appeal, bidder=self.ann.name, amount=50)
         self.pay(self.anns, 125)
         self.assertRegex(self.mailed(1)[0],
-                         r"(?s)Raffle\n  Paid: £75\.00\n  Gift: £0\.00\n.*Your gift: £50\.00")
+                         r"(?s)Raffle\n  Price without tax: £75\.00\n  Gift: £0\.00\n"
+                         r".*Your gift: £50\.00")
 
     def test_the_money_of_a_consignor_is_no_gift(self) -> None:
         [consignor] = people(self.gavel, 1, "seller")
@@ -179,9 +180,9 @@ class TaxYears(ReceiptsTest):
         self.order(self.seat, bidder=self.ann.name)
         self.pay(self.anns, 100)
         december, january = self.mailed(2)
-        self.assertIn(f"Dec 29, {year}, Gift, Roof\n  Paid: £500.00", december)
+        self.assertIn(f"Dec 29, {year}, Gift, Roof\n  Gift: £500.00", december)
         self.assertIn("Your gift: £40.00", january)
-        self.assertNotIn("500", january.split("Your gift")[0].split("Riverside")[1])
+        self.assertNotIn("500", january.split("Your gift")[0].split("Gift receipt")[1])
         summary = self.summary()
         self.assert_has(summary, gift=540, paid=600, number=None)
         self.assertEqual([line["date"] for line in summary["lines"]],

@@ -341,7 +341,7 @@ class Server(MailsTest):
         gavel = self.machine()
         ann, bob = self.guest(gavel, ANN), self.guest(gavel, BOB)
         self.assert_answer(gavel.call("PATCH", f"/api/accounts/{bob.number}", {"messages": False},
-                                      bob.headers), 200)
+                                      bob.headers), 204)
         sale = gavel.call("POST", "/api/sales", {"name": "Gala", "currency": "GBP"}, OPERATOR)
         listed = gavel.call("PATCH", f"/api/sales/{sale.json['sale']['id']}/guests",
                             {"guests": [{"account": one.number} for one in (ann, bob)]}, OPERATOR)

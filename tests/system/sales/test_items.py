@@ -213,9 +213,9 @@ class Machines(ItemsTest, MachinesTest):
         self.order(self.item(price=100, value=60), bidder=ann.name, quantity=2)
         self.pay(invoice_path(self.gala, ann), 200)
         [mail] = wait_for(lambda: [one for one in self.server.mails_to("ann@example.org")
-                                   if "gift receipt" in one["Subject"]], 40, "the receipt")
-        self.assertIn("Order, 2 × Seat\n  Paid: £200.00\n  Value: £120.00\n  Gift: £80.00\n"
-                      "Your gift: £80.00\n\nThank you.", text_of(mail))
+                                   if "Gift receipt" in text_of(one)], 40, "the receipt")
+        self.assertIn("Order, 2 × Seat\n  Price without tax: £200.00; Value: £120.00\n"
+                      "  Gift: £80.00\nYour gift: £80.00\n\nThank you.", text_of(mail))
         wait_for(lambda: self.ask("GET", "/outbox")["mails"] == [], 10, "the mail counts as sent")
 
     def test_a_receipt_that_a_deposit_has_paid_is_mailed_once(self) -> None:

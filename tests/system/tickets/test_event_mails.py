@@ -20,6 +20,7 @@ from harness.waiting import wait_for
 
 START = 4_076_528_400  # March 6, 2099, at 7 PM in Chicago
 MARKUP = '<b>A</b>, "B"; C\\D {x} =?utf-8?q?e?= ' + "é" * 20
+THANKS = "Thank you for your payment for Gala"
 ANN, BOB, CY, DEE = (f"{name}@example.org" for name in ("ann", "bob", "cy", "dee"))
 
 
@@ -129,13 +130,14 @@ class EventMails(ItemsTest, MachinesTest):
         for _ in range(3):
             self.ask("POST", orders, {"bidder": ann.name, "notify": False}, 201)
         self.ask("DELETE", orders + "/3", {"notify": False})
-        self.pay(invoice_path(self.gala, ann), 110)
         self.assertEqual(self.subjects(ANN), [])
+        self.pay(invoice_path(self.gala, ann), 110)
+        self.assertEqual(self.subjects(ANN), [THANKS])
 
         send = {"guests": [{"account": ann.number, "send_ticket": True}]}
         self.ask("PATCH", self.path + "/guests", send)
-        self.assertRegex(last_text(), r"Couple Couple Total: \S110.00 This is paid. .* Seats: 4")
-        [attached] = self.server.mail_to(ANN, 1).iter_attachments()
+        self.assertRegex(last_text(), r"Couple Couple Tax .* Total: \S110.00 This is paid. .* Seats: 4")
+        [attached] = self.server.mail_to(ANN, 2).iter_attachments()
         self.assertEqual(event_in(attached.get_content())["DTEND"].dt.timestamp(), START + 3600)
         for _ in range(2):
             self.ask("DELETE", orders + "/2", {}, 200,
@@ -145,7 +147,7 @@ class EventMails(ItemsTest, MachinesTest):
         self.assertIn("You no longer have a seat.", last_text())
         self.gavel.restart()
         self.assertEqual(self.subjects(ANN),
-                         ["Your ticket for Gala"] * 2 + ["Your ticket for Gala is cancelled"])
+                         [THANKS, *["Your ticket for Gala"] * 2, "Your ticket for Gala is cancelled"])
         self.ask("PATCH", self.path + "/guests", send, 409)
 
     def test_an_invitation_brings_the_ticket_and_a_release_is_mailed(self) -> None:
@@ -192,11 +194,12 @@ class EventMails(ItemsTest, MachinesTest):
         self.assertIn("Still to pay: £110.00", text_of(self.server.mail_to(ANN)))
         bill = invoice_path(self.gala, ann)
         self.pay(bill, 110)
+        self.assertEqual(self.server.mail_to(ANN, 2)["Subject"], THANKS)
         self.refund(bill, 55, reduce_price=True, line=1, quantity=1)
-        self.assertRegex(text_of(self.server.mail_to(ANN, 2)),
+        self.assertRegex(text_of(self.server.mail_to(ANN, 3)),
                          r"has refunded £55.00 to you for Gala.*\s+You still have 2 seats")
         self.announce(to="ticket_holders")
-        self.assertEqual(self.server.mail_to(ANN, 3)["Subject"], "Moved")
+        self.assertEqual(self.server.mail_to(ANN, 4)["Subject"], "Moved")
         appeal = self.item(name="Roof", available_after_close=True)
         self.ask("POST", self.path + "/close")
         self.order(appeal, bob, amount=30)
@@ -252,8 +255,8 @@ class EventMails(ItemsTest, MachinesTest):
         self.gavel.kill()
         self.server.set_rules()
         self.gavel.start()
-        self.assertEqual([self.subjects(address) for address in (ANN, BOB, CY, DEE)],
-                         [["Moved"], ["Moved"], [], []])
+        self.assertEqual([sorted(self.subjects(address)) for address in (ANN, BOB, CY, DEE)],
+                         [["Moved", THANKS], ["Moved"], [], []])
 
     def test_the_next_leader_sends_a_waiting_announcement(self) -> None:
         machines = self.machines(3)
