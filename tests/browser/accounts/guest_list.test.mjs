@@ -125,7 +125,7 @@ scenario('an invitation that the mail server refuses is not delivered', async (r
 scenario('nobody is invited while the links would lead to localhost', async (room, words) => {
   const desk = await inviteZoe(room, words);
   await desk.shows('dialog', words.localAddress);
-  await room.expectGuests('invited', [undefined]);
+  await room.expectGuests('invited', [false]);
 }, { withMail: true, url: 'http://localhost:8080' });
 
 scenario('an operator corrects an address, and mails follow the guest’s language', async (

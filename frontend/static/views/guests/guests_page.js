@@ -28,7 +28,8 @@ import { checkInRow } from './row_check_in.js';
 
 /** @typedef {import('../../connection/guests.js').Guest} Guest */
 /**
- * @typedef {Awaited<ReturnType<typeof readGuestPage>> & {unsent?: Api.UnsentMails | null}} GuestPage
+ * @typedef {Awaited<ReturnType<typeof readGuestPage>>
+ *   & {unsent?: Api.UnsentMails | null}} GuestPage
  */
 
 export class GuestsPage {
