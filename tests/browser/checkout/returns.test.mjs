@@ -212,9 +212,8 @@ testOnce('the desk is asked before a parcel goes without an address', { timeout 
   const { texts: { parcels }, sale } = room;
   await room.operator.request('PATCH', `/api/sales/${sale.id}`, { delivery: true });
   const ann = await room.seat('Ann Lee', '71');
-  const move = (address) => ann.request('PUT', `/api/accounts/${ann.number}/address`, { address });
   await sellLot(room, ann, 50);
-  await move('2 Ann Road');
+  await ann.request('PUT', `/api/accounts/${ann.number}/address`, { address: '2 Ann Road' });
   const path = `invoices/${ann.number}`;
   await room.api('PUT', `${path}/delivery`, { method: 'deliver' });
   await room.api('PUT', `${path}/delivery/postage`, { amount: 0 });
@@ -222,13 +221,43 @@ testOnce('the desk is asked before a parcel goes without an address', { timeout 
   const cleo = await room.visit('Cleo', 'clerk',
     `#/operators/sales/${sale.id}/checkout?party=${ann.number}`);
   await cleo.shows('.parcel-note', '2 Ann Road');
-  await move('');
+  await room.operator.request('DELETE', `/api/accounts/${ann.number}`, { force: true });
   await cleo.shows('.parcel-note', parcels.noAddress);
   await cleo.press(parcels.send);
   await cleo.shows('dialog', parcels.noAddress);
   await cleo.confirm(parcels.sendUnaddressed);
   await cleo.shows('.parcel-note', 'Sent on');
   assert.equal((await room.api('GET', path)).invoice.delivery.state, 'done');
+  assert.deepEqual(room.problems, []);
+});
+
+testOnce('a parcel needs a name and keeps an address, in one dialog', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { texts: { account, delivery }, sale } = room;
+  await room.operator.request('PATCH', `/api/sales/${sale.id}`, { delivery: true });
+  const ann = await room.visit(undefined, 'bidder', '#/mine');
+  await sellLot(room, {
+    placeBid: (id, amount) => room.operator.request('POST', `/api/auctions/${id}/bid`,
+      { bidder: `#${ann.number}`, amount }),
+  }, 50);
+  await ann.press(delivery.deliver);
+  await ann.fill({ address: '2 Ann Road' });
+  await ann.press(account.save, ann.dialog);
+  await ann.shows('dialog', account.nameWanted);
+  await ann.fill({ name: 'Ann Lee' });
+  await ann.confirm(account.save);
+  await ann.shows('.own-delivery', 'Ann Lee', '2 Ann Road');
+  await room.api('PUT', `invoices/${ann.number}/delivery/postage`, { amount: 5 });
+  await ann.page.reload();
+  await ann.press(delivery.changeAddress);
+  await ann.fill({ address: '' });
+  await ann.press(account.save, ann.dialog);
+  await ann.shows('dialog', delivery.addressWanted);
+  await ann.fill({ address: '9 Far Street' });
+  await ann.confirm(account.save);
+  await ann.shows('.own-delivery', '9 Far Street');
+  const { invoice } = await room.api('GET', `invoices/${ann.number}`);
+  assert.deepEqual([invoice.delivery.postage, invoice.delivery.address_changed], [5, true]);
   assert.deepEqual(room.problems, []);
 });
 

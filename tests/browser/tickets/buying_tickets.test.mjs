@@ -65,15 +65,17 @@ async function chooseTickets(gala) {
 
 /** @param {Visitor} sam */
 async function nameCompanion(sam) {
+  const meals = sam.part('.seat-question').getByLabel('Meal');
+  await meals.nth(0).selectOption('Fish');
+  await meals.nth(1).selectOption('Vegetarian');
+  await expectCount(sam.part('.seat-question [data-outcome="done"]'), 2);
   await sam.press('Add: seat 2');
   await sam.fill({ name: '<b>Priya</b>' });
-  await sam.dialog.getByLabel('Meal').selectOption('Vegetarian');
   await sam.confirm('Save');
-  await sam.shows('.ticket-rows', 'Sam Nair', '<b>Priya</b>', 'Dinner · Vegetarian');
-  await sam.part('.seat-question').getByLabel('Meal').selectOption('Fish');
-  await sam.press('Save');
-  await sam.shows('.ticket-rows', 'Sam Nair', 'Dinner · Fish', 'Priya');
-  await expectCount(sam.part('.seat-question'), 0);
+  await sam.page.reload();
+  await sam.shows('.ticket-rows', 'Sam Nair', '<b>Priya</b>');
+  assert.deepEqual(await meals.evaluateAll((all) => all.map(({ value }) => value)),
+    ['Fish', 'Vegetarian']);
 }
 
 /**

@@ -14,36 +14,58 @@ import { texts } from '../../texts/texts.js';
  * The field that keeps an address within the rehearsal on whose bill it is entered.
  * @param {{rehearsal?: boolean, sale_id: string}} paper
  */
-export function rehearsalOf({ rehearsal, sale_id: id }) {
+function rehearsalOf({ rehearsal, sale_id: id }) {
   return rehearsal ? { sale_id: id } : {};
 }
 
 /**
- * @param {Party} party with an account
+ * It sends only what the user has changed, since the buyer and the desk can both edit the address.
+ * @param {Party & Pick<Api.Invoice, 'delivery' | 'merged_into'>} party with an account
  * @param {boolean} isOwn
+ * @param {(onRetry: OnRetry) => Promise<unknown>} [deliver] chooses delivery to this address
  */
-export function askForAddress(party, isOwn) {
-  const { account, name: known, address, tax_number: number } = party;
+export function askForAddress(party, isOwn, deliver) {
+  const { delivery } = party;
+  const known = delivery?.name ?? party.name;
+  const before = {
+    address: delivery?.address ?? party.address ?? '', tax_number: party.tax_number ?? '',
+  };
+  const hasParcel = deliver !== undefined
+    || ['needs_postage', 'to_send'].includes(delivery?.state ?? '');
   const name = new Field(isOwn ? texts.shell.yourName : texts.tickets.guestName,
     element('input', { name: 'name', maxLength: 255, autocomplete: isOwn ? 'name' : 'off' }));
-  const needsName = () => !known && field.value.trim() !== '';
   const field = new Field(texts.invoice.address, element('textarea', {
-    name: 'address', rows: 4, value: address ?? '', autocomplete: isOwn ? 'street-address' : 'off',
-  }), texts.invoice.addressHint);
+    name: 'address', rows: 4, value: before.address,
+    autocomplete: isOwn ? 'street-address' : 'off',
+  }), hasParcel ? texts.delivery.addsPostage : texts.invoice.addressHint);
   const tax = new Field(texts.invoice.taxNumber,
-    element('input', { type: 'text', name: 'tax_number', value: number ?? '' }));
-  const fits = (/** @type {typeof field | typeof tax} */ one, /** @type {number} */ most) => (
-    one.showProblem(bytesOf(one.value.trim()).length > most ? texts.invoice.addressTooLong : null));
+    element('input', { type: 'text', name: 'tax_number', value: before.tax_number }));
+  const isEmpty = () => field.value.trim() === '';
+  const needsName = () => !known && !isEmpty();
+  const tooLong = (/** @type {{value: string}} */ one, /** @type {number} */ most) => (
+    bytesOf(one.value.trim()).length > most ? texts.invoice.addressTooLong : null);
+  const isRight = () => [
+    name.showProblem(needsName() ? nameProblem(name.value) : null),
+    field.showProblem(hasParcel && isEmpty() ? texts.delivery.addressWanted
+      : tooLong(field, ADDRESS_BYTES)),
+    tax.showProblem(tooLong(tax, INVOICE_TEXT_BYTES)),
+  ].every(Boolean);
   return askAndSend({
-    title: texts.invoice.address, action: texts.account.save,
-    content: [...known ? [] : [name.root], field.root, tax.root],
-    read: () => (name.showProblem(needsName() ? nameProblem(name.value) : null)
-      && fits(field, ADDRESS_BYTES) && fits(tax, INVOICE_TEXT_BYTES)
-      ? { address: field.value.trim(), tax_number: tax.value.trim() } : null),
-    send: async (fields, onRetry) => {
-      const path = `api/accounts/${account}`;
+    title: deliver && delivery?.method !== 'deliver' ? texts.delivery.deliver
+      : texts.invoice.address,
+    action: texts.account.save,
+    content: [known || name.root, field.root, tax.root],
+    read: () => (isRight() ? {
+      ...field.value !== before.address && { address: field.value.trim() },
+      ...tax.value !== before.tax_number && { tax_number: tax.value.trim() },
+    } : null),
+    send: async (changes, onRetry) => {
+      const path = `api/accounts/${party.merged_into ?? party.account}`;
       if (needsName()) await write('PATCH', path, { name: name.value.trim() }, onRetry);
-      return write('PUT', `${path}/address`, { ...fields, ...rehearsalOf(party) }, onRetry);
+      if (Object.keys(changes).length > 0) {
+        await write('PUT', `${path}/address`, { ...changes, ...rehearsalOf(party) }, onRetry);
+      }
+      return deliver?.(onRetry) ?? changes;
     },
   });
 }

@@ -3,14 +3,11 @@
 
 import { paperPath, write } from '../../connection/writes.js';
 import { formatDay } from '../../format/locale.js';
-import { bytesOf } from '../../format/text.js';
-import { ADDRESS_BYTES } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { element } from '../../parts/element.js';
-import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/texts.js';
-import { rehearsalOf } from './address_dialog.js';
+import { askForAddress } from './address_dialog.js';
 import { lineWords } from './bill_tables.js';
 import { textBlock } from './papers.js';
 
@@ -66,22 +63,20 @@ export function sentWords({ sent_at: time, tracking, sent_to: address }) {
 
 /**
  * A button for each choice that the buyer has not made, and one that changes a parcel's address.
- * The postage depends on the address, so from then on only the desk has that one.
  * @param {Api.Invoice} invoice with a delivery
  * @param {boolean} isOwn
  * @param {(ask: () => Promise<unknown>) => unknown} run opens the dialog, and shows its result
  * @param {string} className
  */
 export function choiceButtons(invoice, isOwn, run, className) {
-  const { method, state, address } = invoice.delivery ?? {};
-  const mayMove = invoice.account !== null && (!isOwn || state !== 'to_send' || !address);
+  const method = invoice.delivery?.method;
   /** @type {(words: string, name: string, ask: () => Promise<unknown>) => HTMLElement} */
   const choice = (words, name, ask) => Object.assign(
     button(words, () => run(ask), className),
     { name: `${name}-${invoice.sale_id}-${invoice.bidder}` });
   const words = method === 'deliver' ? texts.delivery.changeAddress : texts.delivery.deliver;
   return [
-    ...method === 'deliver' && !mayMove ? []
+    ...method === 'deliver' && invoice.account === null ? []
       : [choice(words, 'deliver', () => askToDeliver(invoice, isOwn))],
     ...method === 'collect' ? []
       : [choice(texts.delivery.collect, 'collect', () => askToCollect(invoice))],
@@ -112,27 +107,11 @@ function askToCollect(invoice) {
  * @param {boolean} isOwn
  */
 function askToDeliver(invoice, isOwn) {
-  const account = invoice.merged_into ?? invoice.account;
-  const known = invoice.delivery?.address ?? '';
-  const field = new Field(texts.invoice.address, element('textarea', {
-    name: 'address', rows: 4, value: known, autocomplete: isOwn ? 'street-address' : 'off',
-  }), texts.delivery.addsPostage);
+  const deliver = (/** @type {OnRetry} */ onRetry) => choose(invoice, 'deliver', onRetry);
+  if (invoice.account !== null) return askForAddress(invoice, isOwn, deliver);
   return askAndSend({
     title: texts.delivery.deliver, action: texts.account.save,
-    content: [invoice.delivery?.name ?? invoice.bidder,
-      account === null ? texts.delivery.addsPostage : field.root],
-    read: () => {
-      const address = field.value.trim();
-      const problem = bytesOf(address).length > ADDRESS_BYTES ? texts.invoice.addressTooLong
-        : address === '' && account !== null ? texts.delivery.addressWanted : null;
-      return field.showProblem(problem) ? address : null;
-    },
-    send: async (address, onRetry) => {
-      if (address !== known) {
-        await write('PUT', `api/accounts/${account}/address`,
-          { address, ...rehearsalOf(invoice) }, onRetry);
-      }
-      return choose(invoice, 'deliver', onRetry);
-    },
+    content: [invoice.delivery?.name ?? invoice.bidder, texts.delivery.addsPostage],
+    send: (_, onRetry) => deliver(onRetry),
   });
 }
