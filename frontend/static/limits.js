@@ -60,6 +60,7 @@ export const POSTER_SECONDS = [12 * 3_600, 24 * 3_600, 7 * 24 * 3_600];
 export const AUDIT_ROWS = 50;
 export const AUDIT_ROWS_SEARCHED = 5_000;
 export const CREATED_KEPT = 500;
+export const DRAFTS_KEPT = 100; // forms with unsaved changes
 
 // ---- The stream ------------------------------------------------------------------
 // A connection that has been silent for this long is replaced.

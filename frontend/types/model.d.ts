@@ -58,6 +58,7 @@ interface LotRules extends Required<Pick<Api.Auction, 'state' | 'format' | 'sell
   | 'retractions' | 'opens_at' | 'can_buy_now' | 'extensions' | 'winner'>> {
   currency: string | null;
   increments: Api.Increments | null;
+  bids_on_steps: boolean;
   buy_now_price: number | null;
   buy_now_policy: Api.BuyNowPolicy | '';
   soft_close: Api.SoftClose | null;

@@ -2,6 +2,7 @@
 // the page asks the server for the account behind it.
 
 import { ACCOUNT_DELAY_MS, LINK_CHECK_MS, ROLE_CHECK_MS } from '../limits.js';
+import { forgetDrafts } from '../state/drafts.js';
 import { onReconnect } from './reconnects.js';
 import { jsonOf, orNull, read, request, timeoutSignal } from './requests.js';
 import { onIdentityDoubted, write } from './writes.js';
@@ -110,6 +111,7 @@ export async function signIn(identity, proof, onRetry) {
 // everywhere: on all devices, and for all programs with a token.
 export async function signOut(identity, everywhere, onRetry) {
   await write('POST', 'api/sign_out', { everywhere }, onRetry);
+  forgetDrafts();
   await updateIdentity(identity);
 }
 

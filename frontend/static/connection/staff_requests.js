@@ -11,6 +11,12 @@ import { auctionPath, salePath, write } from './writes.js';
 /** @typedef {import('./writes.js').Method} Method */
 /** @typedef {{auction: Api.Auction, tag: string | null}} Tagged with the ETag of that state */
 
+/** @type {Partial<Record<string, string>>} by the rule that an edit of a lot breaks */
+const BROKEN_RULES = {
+  reserve: texts.selling.breaksReserve, buy_now_price: texts.selling.breaksBuyNow,
+  'dutch.floor': texts.selling.breaksFloor, soft_close: texts.selling.breaksSoftClose,
+};
+
 /** @type {Partial<Record<RequestError['code'], string>>} */
 const REFUSALS = {
   sale_state: texts.staff.wrongState,
@@ -180,8 +186,15 @@ export async function createLots(auctions, onRetry) {
  * @param {Api.AuctionChange} fields those that change
  * @param {() => void} onRetry
  */
-export function editLot(id, fields, onRetry) {
-  return send('PATCH', auctionPath(id), fields, onRetry);
+export async function editLot(id, fields, onRetry) {
+  try {
+    return await send('PATCH', auctionPath(id), fields, onRetry);
+  } catch (error) {
+    if (isRefusal(error, 'breaks_rules')) {
+      error.message = BROKEN_RULES[error.param] ?? error.message;
+    }
+    throw error;
+  }
 }
 
 /**

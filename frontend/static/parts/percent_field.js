@@ -8,6 +8,7 @@ import { AmountField } from './amount_field.js';
 import { button, textInput } from './controls.js';
 import { element } from './element.js';
 import { Field } from './field.js';
+import { registerEntry } from './form_entries.js';
 
 /** @typedef {import('../state/fees.js').Tier} Tier */
 
@@ -60,6 +61,7 @@ export class TiersField {
     'button button-quiet');
   #remove = button(texts.fees.removeTier, () => {
     this.#keep(this.#further.length - 1);
+    this.root.dispatchEvent(new Event('input', { bubbles: true }));
     this.#add.focus();
   }, 'button button-quiet');
 
@@ -74,7 +76,18 @@ export class TiersField {
     this.root = element('fieldset', { className: 'tiers', name: `${name}_tiers` }, this.#first.root,
       this.#rows, element('div', { className: 'row tier-buttons' }, this.#add, this.#remove));
     this.#keep(0);
+    registerEntry({
+      name, node: this.root, read: () => this.#inputs.map(({ value }) => value),
+      write: (values) => {
+        this.#keep(0);
+        while (this.#inputs.length < values.length) this.#addTier();
+        this.#inputs.forEach((input, i) => { input.value = values[i]; });
+      },
+      describe: (values) => values.join(' · '),
+    });
   }
+
+  get #inputs() { return [...this.root.querySelectorAll('input')]; }
 
   /** @param {string} path of the list in requests */
   sentAs(path) {

@@ -29,6 +29,7 @@ export const LOT_FIELDS = /** @type {const} */ ({
   units: { kind: 'cell', fixed: true },
   format: { kind: 'rule' },
   proxy: { kind: 'rule' },
+  bids_on_steps: { kind: 'rule' },
   retractions: { kind: 'rule' },
   soft_close: { kind: 'rule' },
   dutch: { kind: 'rule' },

@@ -16,6 +16,7 @@ export function readRules(raw) {
     seller: text(raw.seller),
     currency: /^[A-Z]{3}$/.test(raw.currency) ? raw.currency : null,
     increments: raw.increments ?? null,
+    bids_on_steps: raw.bids_on_steps === true,
     proxy: raw.proxy === true,
     retractions: raw.retractions === true,
     buy_now_price: number(raw.buy_now_price),

@@ -17,6 +17,7 @@ const BY_CODE = {
   forbidden: texts.errors.forbidden,
   seller_bids: texts.errors.ownLot,
   too_fine: texts.errors.tooFine,
+  off_step: texts.errors.offStep,
   account_bound: texts.errors.accountBound,
   last_operator: texts.errors.lastOperator,
   not_for_sale: texts.errors.notForSale,

@@ -88,6 +88,7 @@ declare module '*/receipts.js' {
 }
 
 declare module '*/rules.js' {
+  const EBAY_INCREMENTS: { below?: number; step: number }[];
   function incrementAt(price: number, increments?: Api.Increments | null): number;
   function pauseAllLots(isOn: boolean): void;
   function isSalePaused(lot: Lot): boolean;

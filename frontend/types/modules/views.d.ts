@@ -129,7 +129,7 @@ declare module '*/table_panel.js' {
 
 declare module '*/image_field.js' {
   class ImageField {
-    constructor(options?: { title?: string; most?: number; types?: string[] });
+    constructor(options?: { title?: string; most?: number; types?: string[]; name?: string });
     readonly root: HTMLElement;
     images: Api.LotImage[];
     ready(): Promise<unknown>;
@@ -156,6 +156,7 @@ declare module '*/rule_options.js' {
     set hasEnd(hasEnd: boolean);
     draw(): void;
     read(): Partial<Api.NewAuction> | null;
+    proposeSteps(areOn: boolean): void;
     refuseSeller(problem: string): void;
   }
 }

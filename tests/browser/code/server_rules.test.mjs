@@ -11,6 +11,7 @@ import { countedBids, readAuction, winnerOf } from '../../../frontend/static/sta
 import { inOrder, matcher } from '../../../frontend/static/state/list_order.js';
 import { LOT_FIELDS, NOTES, TEXT_FIELDS } from '../../../frontend/static/state/lot_fields.js';
 import { EBAY_INCREMENTS, incrementAt } from '../../../frontend/static/state/rules.js';
+import { nearestSteps } from '../../../frontend/static/state/steps.js';
 import { eventually, expectCount, expectText } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { Account } from '../houses/account.mjs';
@@ -65,6 +66,20 @@ async function rename(dashboard, from, to) {
   await name.fill(to);
   await name.press('Enter');
 }
+
+test('the page names the same steps around a bid as the server', async () => {
+  const table = [{ below: 20, step: 3 }, { below: 21, step: 4 }, { below: 50, step: 7 }, { step: 40 }];
+  for (const increments of [2.5, 'ebay', table]) {
+    for (const amount of [0.8, 0.81, 1.1, 3.3, 18.8, 19, 20.5, 21.8, 49.99, 56.8, 101, 2_600.3]) {
+      const raw = await create({ starting_bid: 0.8, increments, bids_on_steps: true });
+      const response = await fetch(`${server().dashboardUrl}api/auctions/${raw.id}/bid`,
+        { method: 'POST', body: JSON.stringify({ bidder: 'ann', amount }) });
+      const { step_below: below, step_above: above } = await response.json();
+      assert.deepEqual(nearestSteps(readAuction(raw), amount, false),
+        response.ok ? [] : [below, above], `${amount} with ${JSON.stringify(increments)}`);
+    }
+  }
+});
 
 test('a search in the page finds the lots that the server finds', async () => {
   const names = [

@@ -147,7 +147,7 @@ export class DashboardPage {
       page.on(end, (request) => this.#unanswered.delete(request));
     }
     page.on('dialog', (dialog) => {
-      if (this.#isLeaving) return dialog.accept(); // the last test has left a form unsaved
+      if (this.#isLeaving) return dialog.accept(); // the last test has left a dialog unsaved
       this.problems.push(`dialog: ${dialog.message()}`);
       return dialog.dismiss();
     });

@@ -87,7 +87,7 @@ scenario('a photograph of 8 MB is uploaded in two small files',
     await session.detach();
     noteFigure('CPU of the browser for a photograph of 8 MB', spent, 's', 2);
     const [image] = await dashboard.page.evaluate(() => (
-      JSON.parse(localStorage.getItem('gavel.draft')).images));
+      JSON.parse(sessionStorage.getItem('gavel.drafts')).drafts[0][1].changes.images.value));
     for (const [name, most] of [['large', 400_000], ['small', 60_000]]) {
       const file = await fetch(`${dashboard.origin}/api/images/${image[name]}`);
       assert.equal(file.headers.get('Content-Type'), 'image/webp');
@@ -202,7 +202,7 @@ scenario('an SVG file becomes a picture, and a light one gets a dark ground',
     await expectCount(tiles(dashboard, 'done'), files.length, 20_000 * SLOWNESS);
     await expectCount(tiles(dashboard, 'failed').getByText('SVG file is damaged or empty'), 2);
     const images = await dashboard.page.evaluate(() => (
-      JSON.parse(localStorage.getItem('gavel.draft')).images));
+      JSON.parse(sessionStorage.getItem('gavel.drafts')).drafts[0][1].changes.images.value));
     for (const [i, { small }] of images.entries()) {
       const seen = await dashboard.page.evaluate(async (path) => {
         const file = await (await fetch(path)).blob();

@@ -144,7 +144,7 @@ scenario('the field that the server names is marked, also in a closed part of th
     await expectCount(form.locator('[aria-invalid]'), 0);
   });
 
-scenario('nothing that the seller has entered is lost by an error or a reload',
+scenario('an error or a reload loses nothing but the secret reserve, and the form says so',
   async (dashboard) => {
     const form = dashboard.createForm;
     await dashboard.page.route('**/api/auctions', (route) => route.fulfill({
@@ -157,7 +157,8 @@ scenario('nothing that the seller has entered is lost by an error or a reload',
     await expectCount(form, 1);
     const values = () => Promise.all(['Title', 'Description', 'Starting bid', 'Reserve'].map(
       (label) => form.getByLabel(label).inputValue()));
-    await expectEqual(values, ['Odd', 'Long text', '5', '80']);
+    await expectEqual(values, ['Odd', 'Long text', '5', '']);
+    await expectText(form, /enter this again: Reserve/);
     assert.equal(await form.getByLabel('Maximum bids').isChecked(), false);
   });
 

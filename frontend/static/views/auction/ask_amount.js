@@ -10,7 +10,7 @@ import { guarded } from '../../parts/press_guard.js';
 import { nextBid } from '../../state/next_bids.js';
 import { texts } from '../../texts/texts.js';
 
-// For a text with two meanings. question and choices: the problem and the choices of readAmount().
+// For a text with two meanings, as readAmount() returns it, or for an amount between two steps.
 // Resolves with an amount, or with null if the user cancels.
 export async function askAmount({ problem: question, choices }, currency) {
   const cancel = button(texts.shell.cancel, () => dialog.close(''));

@@ -25,12 +25,13 @@ import { ownOffer } from '../../state/own_offers.js';
 import {
   fallenPrice, incrementAt, isPaused, isScheduled, isSealed, isSeller,
 } from '../../state/rules.js';
+import { nearestSteps, stepsAround } from '../../state/steps.js';
 import { texts } from '../../texts/texts.js';
 import { admissionHint, pollApproval } from './admission.js';
 import { askAmount, confirmBid, confirmIfFarAbove, confirmPurchase } from './ask_amount.js';
 import { identifyBidder } from './ask_name.js';
 import { requireFees } from './seen_fees.js';
-import { leastBidInWords, refused, sendBid } from './send_bid.js';
+import { leastBidInWords, refused, sendBid, stepsInWords } from './send_bid.js';
 
 export class BidForm {
   #auctionId;
@@ -217,7 +218,7 @@ export class BidForm {
     const { amount } = this.#amount.value === '' ? {} : this.#readAmount();
     const words = takesMost ? texts.bid.bidUpTo : texts.bid.bidAmount;
     setText(this.#submit,
-      amount === undefined ? texts.bid.bid
+      amount === undefined || this.#stepsNear(amount).length > 0 ? texts.bid.bid
         : words({ amount: formatMoneyBriefly(amount, currency) }));
   }
 
@@ -308,6 +309,7 @@ export class BidForm {
       return (takesMost ? texts.bid.stands : texts.bid.higherStands)(
         { amount: formatMoneyBriefly(standing, currency) });
     }
+    if (this.#stepsNear(amount).length > 0) return stepsInWords(this.#stepsNear(amount), currency);
     if (rules?.min_next_bid && amount < rules.min_next_bid && !(takesMost && this.#leads)) {
       return texts.bid.bidThat({ least: leastBidInWords(this.#auction) });
     }
@@ -316,6 +318,10 @@ export class BidForm {
         { least: texts.bid.moreThan({ amount: formatMoneyBriefly(price, currency) }) });
     }
     return this.#hintForForm();
+  }
+
+  #stepsNear(amount) {
+    return nearestSteps(this.#auction, amount, Boolean(this.#auction.rules?.proxy) && this.#leads);
   }
 
   // Of two meanings, one below the price cannot be meant.
@@ -352,9 +358,12 @@ export class BidForm {
       return;
     }
     const { currency } = this.#auction;
-    const amount = read.amount ?? await askAmount(read, currency);
+    const typed = read.amount ?? await askAmount(read, currency);
+    const choices = typed === null ? [] : this.#stepsNear(typed);
+    const amount = choices.length === 0 ? typed
+      : await askAmount({ problem: stepsInWords(choices, currency), choices }, currency);
     if (amount === null) return;
-    if (read.choices !== undefined) this.#amount.value = formatForField(amount, currency);
+    if (amount !== read.amount) this.#amount.value = formatForField(amount, currency);
     await this.#press(amount);
   }
 
@@ -466,6 +475,9 @@ export class BidForm {
 function steppedBid(auction, amount, sign) {
   const least = nextBid(auction) ?? auction.current_bid;
   if (amount === null || amount < least) return least;
+  if (auction.rules?.bids_on_steps) {
+    return Math.max(least, stepsAround(auction, amount)[sign > 0 ? 'above' : 'below']);
+  }
   const decimals = decimalsOf(auction.currency);
   const inRange = sign > 0 ? amount : amount - 10 ** -decimals;
   const step = incrementAt(inRange, auction.rules?.increments ?? null)

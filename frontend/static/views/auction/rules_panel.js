@@ -58,6 +58,7 @@ function sentencesOf(auction) {
   add(auction.live, () => texts.live.rule);
   add(rules.proxy, () => texts.rules.proxy);
   add(hasIncrements(rules), () => incrementsRule(rules.increments, money));
+  add(rules.bids_on_steps, () => texts.rules.onSteps);
   add(open && rules.can_buy_now, () => (rules.buy_now_policy === 'always'
     ? texts.rules.buyNowAlways : texts.rules.buyNow)({ price: money(rules.buy_now_price) }));
   add(rules.soft_close, () => (open && isAtItsLastEnd(auction)

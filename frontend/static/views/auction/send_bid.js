@@ -48,6 +48,10 @@ export async function sendBid(auctionId, bid, identity, current, onRetry, check 
       const amount = formatMoneyBriefly(bid.amount ?? bid.max_amount, current().currency);
       return { accepted: false, resultFor: refused(texts.bid.notPlaced({ amount })) };
     }
+    if (error.code === 'off_step') {
+      const steps = [error.answer?.step_below, error.answer?.step_above].filter(Boolean);
+      return { accepted: false, resultFor: refused(stepsInWords(steps, current().currency)) };
+    }
     if (NOT_OF_PRICE.includes(error.code)) {
       const resultFor = error.code === 'over_limit' ? overLimit(error, bid, identity, current())
         : refused(error.message);
@@ -163,6 +167,14 @@ function refusalByRules(error, { dutch }) {
   return (auction) => ({
     words: texts.bid.tooLow({ least: leastBidInWords(auction, least) }), outcome: 'refused',
   });
+}
+
+// steps: the valid amounts next to a bid that lies between two steps.
+export function stepsInWords(steps, currency) {
+  const [below, above] = steps.map((step) => formatMoneyBriefly(step, currency));
+  if (below === undefined) return texts.errors.offStep;
+  return above === undefined ? texts.bid.nearestStep({ amount: below })
+    : texts.bid.betweenSteps({ below, above });
 }
 
 // For lots with rules: 'at least $5' or 'more than $5'.

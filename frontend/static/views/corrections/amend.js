@@ -1,6 +1,7 @@
 // The dialog that changes the texts, pictures, end and reserve of a lot after its first bid.
 
-import { RequestError } from '../../connection/requests.js';
+import { readLeanAuction } from '../../connection/reads.js';
+import { RequestError, reworded } from '../../connection/requests.js';
 import { correct, readReserve } from '../../connection/staff_requests.js';
 import { formatForField } from '../../format/amounts.js';
 import { localTimeOf } from '../../format/dates.js';
@@ -8,13 +9,18 @@ import { AmountField } from '../../parts/amount_field.js';
 import { textInput, TimeField } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
-import { askAndSend } from '../../parts/form_dialog.js';
 import { loadStyle } from '../../parts/load_style.js';
 import { textProblem } from '../../parts/lot_entries.js';
 import { isOpen } from '../../state/auction.js';
 import { texts } from '../../texts/staff_texts.js';
+import { askToEdit } from '../frame/edit_dialog.js';
 import { ImageField } from '../selling/image_field.js';
 import { reasonField } from './reason_field.js';
+
+/**
+ * @typedef {Pick<Api.Auction, LotFieldName<'text'> | 'closing_time' | 'images'>
+ *   & {reserve: number | null}} Amendable
+ */
 
 /** @type {import('./lot_corrections.js').Ask} */
 export async function askToAmend({ lot }, { clock }) {
@@ -22,53 +28,52 @@ export async function askToAmend({ lot }, { clock }) {
   const [secret] = await Promise.all([readReserve(lot.id), loadStyle('forms.css')]);
   /** @type {[Field<HTMLInputElement | HTMLTextAreaElement>, LotFieldName<'text'>][]} */
   const words = [
-    [new Field(texts.selling.name, textInput('name', { value: lot.name })), 'name'],
-    [new Field(texts.selling.category, textInput('category', { value: lot.category })), 'category'],
-    [new Field(texts.selling.description, element('textarea', {
-      name: 'description', rows: 3, value: lot.description,
-    })), 'description'],
+    [new Field(texts.selling.name, textInput('name')), 'name'],
+    [new Field(texts.selling.category, textInput('category')), 'category'],
+    [new Field(texts.selling.description, element('textarea', { name: 'description', rows: 3 })),
+      'description'],
   ];
   const end = new TimeField(texts.selling.end, 'closes_at');
-  end.control.value = lot.closing_time > 0 ? localTimeOf(lot.closing_time) : '';
   end.root.hidden = !isOpen(lot);
-  const reserve = new AmountField(texts.selling.reserve, {
-    name: 'reserve', value: secret === null ? '' : formatForField(secret, currency),
-  }, texts.correcting.reserveRises);
+  const reserve = new AmountField(texts.selling.reserve, { name: 'reserve' },
+    texts.correcting.reserveRises);
   reserve.root.hidden = !isOpen(lot) || secret === null;
   const images = new ImageField();
-  images.images = lot.images;
   const reason = reasonField('typing_error');
-  const all = [...words.map(([field]) => field), end, reserve];
-  const before = new Map(all.map((field) => [field, field.value]));
-  const hasChanged = (/** @type {typeof all[number]} */ field) => field.value !== before.get(field);
 
-  return askAndSend({
+  return askToEdit({
     title: texts.correcting.amend, action: texts.selling.save,
-    content: [texts.correcting.amendHint, ...all.map(({ root }) => root), images.root, reason.root],
-    read: () => {
+    content: [texts.correcting.amendHint, ...words.map(([{ root }]) => root), end.root,
+      reserve.root, images.root, reason.root],
+    stored: /** @type {Amendable} */ ({ ...lot, reserve: secret }),
+    reread: async () => ({ ...await readLeanAuction(lot.id), reserve: await readReserve(lot.id) }),
+    fill: (stored) => {
+      for (const [field, name] of words) field.control.value = stored[name] ?? '';
+      end.control.value = stored.closing_time > 0 ? localTimeOf(stored.closing_time) : '';
+      reserve.control.value = stored.reserve === null ? ''
+        : formatForField(stored.reserve, currency);
+      images.images = stored.images ?? [];
+    },
+    read: (edits) => {
       /** @type {Omit<Api.NewCorrection, 'kind' | 'reason'>} undefined for a wrong entry */
-      const fields = {};
-      for (const [field, name] of words.filter(([changed]) => hasChanged(changed))) {
+      const fields = edits.changedOf({ images: images.images });
+      for (const [field, name] of words.filter(([one]) => edits.touches(one))) {
         const text = field.value.trim();
         fields[name] = field.showProblem(textProblem(name, text)) ? text : undefined;
       }
-      if (hasChanged(end)) {
+      if (edits.touches(end)) {
         fields.closes_at = end.read(clock.now(), { required: true }) ?? undefined;
       }
-      if (hasChanged(reserve)) {
+      if (edits.touches(reserve)) {
         fields.reserve = reserve.value.trim() === '' ? null : reserve.read({ currency });
       }
       const isWrong = Object.values(fields).some((value) => value === undefined);
       return images.check() && !isWrong ? fields : null;
     },
     send: async (fields, onRetry) => {
-      await images.ready();
-      if (!images.check()) return null;
-      if (JSON.stringify(images.images) !== JSON.stringify(lot.images)) {
-        fields.images = images.images;
-      }
       if (Object.keys(fields).length === 0) throw new RequestError(texts.correcting.unchanged, 400);
-      return correct(lot.id, { kind: 'amend', reason: reason.value, ...fields }, onRetry);
+      return correct(lot.id, { kind: 'amend', reason: reason.value, ...fields }, onRetry)
+        .catch(reworded({ breaks_rules: texts.selling.breaksAmended }));
     },
   });
 }

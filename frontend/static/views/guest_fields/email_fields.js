@@ -9,6 +9,7 @@ import { textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
+import { excludeFromEntries } from '../../parts/form_entries.js';
 import { texts } from '../../texts/staff_texts.js';
 import { emailField, emailProblem } from '../account/sign_in_ways.js';
 
@@ -34,6 +35,7 @@ export class EmailFields {
    * @param {Owner | null} guest null if the account is not created yet
    */
   constructor(identity, guest) {
+    excludeFromEntries(this.root); // the server itself refuses to replace a changed address
     this.#isOperator = identity.isOperator;
     this.#hasAccount = guest !== null;
     this.#main.field.control.autocomplete = 'off'; // the browser would offer the user's own

@@ -65,6 +65,13 @@ export class SaleLimitField extends LimitField {
 
   get isTyped() { return this.#isTyped; }
 
+  /** @param {string | null} text null takes back what was typed */
+  type(text) {
+    this.#isTyped = text !== null;
+    this.control.value = text ?? this.value;
+    this.follow(this.#sale);
+  }
+
   /**
    * Stores the limit with the sale, unless that has one already.
    * @param {number | null} limit

@@ -3,18 +3,19 @@
 // while the dialog is open.
 
 import {
-  changeGuests, createAccount, lacksLimit, nameAccount, readGuestPage, saleOfLimit,
+  changeGuests, createAccount, lacksLimit, nameAccount, readGuest, readGuestPage, saleOfLimit,
 } from '../../connection/guests.js';
 import { BIDDER_BYTES, TABLE_BYTES, USUAL_EVENT_SECONDS } from '../../limits.js';
 import { check, checkLength, textInput } from '../../parts/controls.js';
 import { Field } from '../../parts/field.js';
-import { askAndSend } from '../../parts/form_dialog.js';
+import { registerEntry } from '../../parts/form_entries.js';
 import { nameProblem } from '../../state/identity.js';
 import { paddleKey, paddleProblem } from '../../state/people.js';
 import { setPaddle } from '../../state/sale_paddles.js';
 import { texts } from '../../texts/staff_texts.js';
 import { askForKnownAccount } from '../door/known_account.js';
 import { askAnyway as ask } from '../door/questions.js';
+import { askToEdit } from '../frame/edit_dialog.js';
 import { EmailFields } from '../guest_fields/email_fields.js';
 import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
 import { guestWords } from '../guest_fields/guest_field.js';
@@ -51,29 +52,47 @@ export function tableField(value) {
  *   | null>}
  */
 export function askForGuest(model, sale, guest) {
-  const listedPaddle = sale.has_paddles ? guest?.paddle ?? '' : '';
-  const name = new Field(texts.operators.name,
-    textInput('name', { maxLength: BIDDER_BYTES, value: guest?.name ?? '' }));
+  let present = guest; // as it was last read
+  const listedPaddle = () => (sale.has_paddles ? present?.paddle ?? '' : '');
+  const name = new Field(texts.operators.name, textInput('name', { maxLength: BIDDER_BYTES }));
   const email = new EmailFields(model.identity, guest);
-  const paddle = new Field(texts.invoice.paddle, textInput('paddle', { value: listedPaddle }),
+  const paddle = new Field(texts.invoice.paddle, textInput('paddle'),
     sale.has_paddles ? '' : texts.guests.firstPaddleHint).sentAs('guests[0].paddle');
   const limit = new SaleLimitField(model).sentAs('limit', 'guests[0].limit');
   limit.follow(sale);
-  const table = tableField(guest?.table ?? '');
-  const here = check('checked_in', texts.guests.checkedIn,
-    guest?.checked_in ?? areDoorsOpen(sale, model.clock.now()));
-  const partyFields = new PartyFields(sale, guest);
-  const proposesLimit = () => guest === null || getsUsualLimit(sale, guest, here.control.checked);
-  const drawLimit = () => limit.showPresent(proposesLimit() ? undefined : guest?.limit);
-  here.control.addEventListener('change', drawLimit);
-  drawLimit();
-  const saver = new Saver(sale, guest, email);
-  return askAndSend({
+  // A proposed limit is no change of the user's.
+  registerEntry({
+    name: 'limit', node: limit.root,
+    read: () => (limit.isTyped ? limit.value : present?.limit ?? null),
+    write: (value) => limit.type(typeof value === 'string' ? value : null),
+    describe: (value) => String(value ?? ''),
+  });
+  const table = tableField('');
+  const here = check('checked_in', texts.guests.checkedIn);
+  const partyFields = new PartyFields();
+  const proposesLimit = () => (
+    present === null || getsUsualLimit(sale, present, here.control.checked));
+  const drawLimit = () => limit.showPresent(proposesLimit() ? undefined : present?.limit);
+  here.control.addEventListener('input', drawLimit);
+  const saver = new Saver(sale, email);
+  return askToEdit({
     title: guest ? guestWords(guest) : texts.guests.add,
     action: guest ? texts.account.save : texts.guests.add,
     content: [name.root, email.root, paddle.root, limit.root, table.root, ...partyFields.nodes,
       here.root],
-    read: () => {
+    stored: guest,
+    reread: async (stored) => stored && readGuest(sale.id, stored.number),
+    fill: (stored) => {
+      present = stored;
+      saver.follow(stored);
+      name.control.value = stored?.name ?? '';
+      paddle.control.value = listedPaddle();
+      table.control.value = stored?.table ?? '';
+      here.control.checked = stored?.checked_in ?? areDoorsOpen(sale, model.clock.now());
+      partyFields.show(sale, stored);
+      drawLimit();
+    },
+    read: (edits) => {
       const [amount, party] = [limit.read(), partyFields.read()];
       const needsName = guest === null || Boolean(guest.name) || name.value.trim() !== '';
       const areRight = [
@@ -84,13 +103,13 @@ export function askForGuest(model, sale, guest) {
       return !areRight || amount === undefined || party === null ? null : {
         name: name.value.trim(), email: email.firstAddress, paddle: paddle.value.trim(),
         limit: amount, isLimitTyped: limit.isTyped, table: table.value.trim(),
-        isHere: here.control.checked, party,
+        isHere: here.control.checked, party: edits.changedOf(party),
       };
     },
     send: async (entries, onRetry) => {
       const wayBack = saver.renewsInvitation ? texts.emails.sendsInvitation : undefined;
       if (!await email.confirm(wayBack)) return null;
-      const saved = await saver.save(entries, listedPaddle, onRetry);
+      const saved = await saver.save(entries, listedPaddle(), onRetry);
       if (saved !== null && !('host' in saved) && proposesLimit() && entries.limit !== 0) {
         await limit.keep(entries.limit, onRetry);
       }
@@ -127,25 +146,28 @@ class Saver {
   #sale;
   #email;
   /** @type {Pick<Guest, 'number' | 'name' | 'email' | 'has_bid'> | null} */
-  #guest;
+  #guest = null;
   /** @type {Api.Cards['accounts'][number] | undefined} */
   #card;
   #isNew = false;
   #owesInvitation = false;
   #isSignedOut = false;
   /** @type {Guest | null} the entry of an account that existed before */
-  #before;
-  /** @type {{table: string, isHere: boolean}} as the dialog began, or was last saved */
-  #saved;
+  #before = null;
+  /** @type {{table: string, isHere: boolean}} as it was last read or saved */
+  #saved = { table: '', isHere: false };
 
   /**
    * @param {Sale} sale
-   * @param {Guest | null} guest
    * @param {EmailFields} email
    */
-  constructor(sale, guest, email) {
+  constructor(sale, email) {
     this.#sale = sale;
     this.#email = email;
+  }
+
+  /** @param {Guest | null} guest as the server has her */
+  follow(guest) {
     this.#guest = guest && { ...guest };
     this.#before = guest;
     this.#saved = { table: guest?.table ?? '', isHere: guest?.checked_in ?? false };

@@ -15,8 +15,8 @@ import { texts } from '../../texts/staff_texts.js';
 import { PictureField } from '../selling/picture_field.js';
 import { HouseBilling } from './house_billing.js';
 import { HouseChoices } from './house_choices.js';
+import { FormEdits } from '../frame/form_edits.js';
 import { FormGroups } from '../frame/form_groups.js';
-import { UnsavedChanges } from '../frame/unsaved_changes.js';
 
 export class HouseForm {
   #house;
@@ -41,9 +41,8 @@ export class HouseForm {
   #groups;
   #form;
   #status;
-  #unsaved;
-  #saved = {};  // the values of the fields, as far as the server has them
-  #loader = new Loader(readHouse, { readsOnce: true, onData: (house) => this.#fill(house) });
+  #edits;
+  #loader = new Loader(readHouse, { readsOnce: true, onData: (house) => this.#show(house) });
 
   constructor({ identity, house }) {
     this.#house = house;
@@ -64,23 +63,32 @@ export class HouseForm {
     this.#form = form;
     this.#status = new FormStatus(form);
     this.#accent.control.addEventListener('input', () => this.#explainAccent());
-    onSubmit(form, () => {
-      if (this.#check()) this.#save();
+    onSubmit(form, () => this.#save());
+    this.#edits = new FormEdits([form], {
+      identity, fill: (stored) => this.#fill(stored), reread: readHouse,
+      onShown: () => this.#groups.draw(),
     });
-    this.#unsaved = new UnsavedChanges(form, () => this.open());
-    this.root = element('div', { className: 'view sheet' }, this.#unsaved.root, form);
+    form.prepend(this.#edits.note);
+    this.root = element('div', { className: 'view sheet' }, form);
   }
 
   // The form waits for the server's current profile.
   open() {
-    if (this.#unsaved.resume()) return;
     this.#form.hidden = true;
     this.#loader.start();
   }
 
+  #show(house) {
+    this.#form.hidden = false;
+    this.#status.show('');
+    this.#edits.show(house, 'house');
+    if (!this.#edits.touches({ root: this.#choices.zone })) {
+      this.#choices.propose(this.#house.profile);
+    }
+  }
+
   #fill(house) {
     this.#house.update(house);
-    this.#form.hidden = false;
     const { profile } = this.#house;
     this.#name.control.value = profile.name;
     this.#currency.control.value = profile.currency ?? '';
@@ -92,10 +100,6 @@ export class HouseForm {
     }
     this.#billing.show(profile);
     this.#choices.show(profile);
-    this.#saved = this.#profile;
-    this.#choices.propose(profile);
-    this.#groups.draw();
-    this.#status.show('');
   }
 
   #explainAccent() {
@@ -117,16 +121,12 @@ export class HouseForm {
   }
 
   #save() {
-    let changes;
-    this.#status.follow(async (onRetry) => {
-      await this.#logo.ready();
-      changes = Object.fromEntries(Object.entries(this.#profile)
-        .filter(([name, value]) => value !== this.#saved[name]));
-      return write('PUT', 'api/house', changes, onRetry);
-    }, ({ answer }) => {
-      Object.assign(this.#saved, changes);
-      this.#house.update(answer);
-      this.#unsaved.forget();
+    const read = () => (this.#check() ? this.#edits.changedOf(this.#profile) : null);
+    this.#status.follow((onRetry) => (
+      this.#edits.save(read, (changes) => write('PUT', 'api/house', changes, onRetry))
+    ), (written) => {
+      if (written === null) return '';
+      this.#edits.update(written.answer);
       return texts.account.saved;
     });
   }

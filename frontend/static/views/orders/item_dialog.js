@@ -1,5 +1,6 @@
 // The form for a new ticket, appeal or fixed price, and for a change of one.
 
+import { readItems } from '../../connection/items.js';
 import { serverClock } from '../../connection/server_clock.js';
 import { editSale, saveItem } from '../../connection/staff_requests.js';
 import { formatForField, readAmount } from '../../format/amounts.js';
@@ -9,13 +10,13 @@ import { AmountField } from '../../parts/amount_field.js';
 import { check, select, textInput, TimeField } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
-import { askAndSend } from '../../parts/form_dialog.js';
 import { PercentField } from '../../parts/percent_field.js';
 import { texts } from '../../texts/staff_texts.js';
+import { askToEdit } from '../frame/edit_dialog.js';
 import { readOptional } from '../selling/catalogue_fields.js';
 import { lacksWayToPay, payAtDoorBox } from '../ticketing/ticket_settings.js';
 import {
-  changesOf, ITEM_FIELDS, KIND_WORDS, LABELS, problemsOf, splitLevels,
+  changesOf, ITEM_FIELDS, KIND_WORDS, kindOf, LABELS, problemsOf, splitLevels,
 } from './item_fields.js';
 import { ItemPresentation } from './item_presentation.js';
 
@@ -29,16 +30,15 @@ import { ItemPresentation } from './item_presentation.js';
 export function askForItem(sale, firstKind, item) {
   const { id, currency } = sale;
   const isAppeal = firstKind === 'appeal';
-  const form = formOf(item, currency);
-  const presentation = new ItemPresentation(item, isAppeal, currency);
+  const form = newForm();
+  const presentation = new ItemPresentation(isAppeal, currency);
   form.levels.control.addEventListener('input', () => presentation.showLevels(
     splitLevels(form.levels.value).flatMap((text) => readAmount(text, { currency }).amount ?? [])));
   const kind = new Field(texts.ticketing.kind, select('kind', {
     ticket: texts.ticketing.ticketKind, fixed: texts.ticketing.otherKind,
   }));
-  kind.control.value = firstKind === 'ticket' ? 'ticket' : 'fixed';
   const atDoor = payAtDoorBox(sale, true);
-  const until = untilField(sale, item);
+  const until = new TimeField(texts.ticketing.until, 'on_sale_until', texts.ticketing.untilHint);
   const showKind = () => {
     const isTicket = kind.value === 'ticket';
     form.seats.root.hidden = !isTicket;
@@ -51,40 +51,50 @@ export function askForItem(sale, firstKind, item) {
     }
   };
   kind.control.addEventListener('input', showKind);
-  showKind();
-  const gross = check('price_includes_tax', texts.orders.includesTax,
-    item === undefined || item.price_includes_tax === true);
+  const gross = check('price_includes_tax', texts.orders.includesTax);
   const showTax = () => { gross.root.hidden = !/[1-9]/.test(form.tax_percent.value); };
   form.tax_percent.control.addEventListener('input', showTax);
-  showTax();
   const pair = (/** @type {{root: HTMLElement}[]} */ ...fields) => (
     element('div', { className: 'item-pair' }, ...fields.map(({ root }) => root)));
-  return askAndSend({
+  return askToEdit({
     title: KIND_WORDS[firstKind], action: texts.account.save,
     content: [form.name.root, ...isAppeal
       ? [form.levels.root, presentation.levelTexts, form.goal.root]
       : [kind.root, pair(form.price, form.seats), pair(form.stock, form.max_per_buyer),
         pair(form.value, form.tax_percent), gross.root, until.root, atDoor.root],
     ...presentation.nodes],
-    read: () => {
-      const fields = readForm(form, isAppeal ? 'appeal' : kind.control.value, currency);
-      const end = isAppeal || until.root.hidden ? item?.on_sale_until ?? null : until.read(0);
-      return presentation.check() && end !== undefined && fields
-        ? { ...fields, on_sale_until: end } : null;
+    stored: item,
+    reread: async (stored) => (
+      stored && ((await readItems(id)).find((one) => one.id === stored.id) ?? stored)),
+    fill: (stored) => {
+      fillForm(form, stored, currency);
+      presentation.show(stored);
+      kind.control.value = (stored ? kindOf(stored) : firstKind) === 'ticket' ? 'ticket' : 'fixed';
+      gross.control.checked = stored === undefined || stored.price_includes_tax === true;
+      until.control.value = untilText(sale, stored);
+      showKind();
+      showTax();
     },
-    send: async (fields, onRetry) => {
-      const presented = await presentation.read();
-      if (presented === null) return null;
+    read: (edits) => {
+      const fields = readForm(form, isAppeal ? 'appeal' : kind.control.value, currency);
+      const end = isAppeal || until.root.hidden ? null : until.read(0);
+      if (!presentation.check() || end === undefined || fields === null) return null;
+      const isGross = !isAppeal && !gross.root.hidden && gross.control.checked;
+      const all = {
+        ...fields, ...presentation.read(), on_sale_until: end, price_includes_tax: isGross || null,
+      };
+      // Without their texts, changed levels would leave each text with its former amount.
+      return item === undefined ? changesOf(all) : edits.changedOf(all, {
+        admits: [kind], seats: [kind, form.seats], price_includes_tax: [gross, form.tax_percent],
+        image: [presentation.picture],
+        level_texts: [form.levels, { root: presentation.levelTexts }],
+      });
+    },
+    send: async (changes, onRetry) => {
       // The sale comes first: after a failure, repeating this step creates nothing twice.
       if (!atDoor.root.hidden && atDoor.control.checked) {
         await editSale(id, { pay_at_door: true }, onRetry);
       }
-      const isGross = !isAppeal && !gross.root.hidden && gross.control.checked;
-      const changes = changesOf({ ...fields, ...presented, price_includes_tax: isGross || null },
-        item);
-      // When the levels change, send their texts too, even if unchanged. Otherwise the server would
-      // keep each text with its former amount.
-      if (changes.levels && presented.level_texts) changes.level_texts = presented.level_texts;
       return Object.keys(changes).length === 0 ? {} : saveItem(id, item?.id, changes, onRetry);
     },
   });
@@ -95,47 +105,52 @@ export function askForItem(sale, firstKind, item) {
  * @param {Api.Sale} sale
  * @param {Api.Item} [item]
  */
-function untilField({ starts_at: start }, item) {
-  const field = new TimeField(texts.ticketing.until, 'on_sale_until', texts.ticketing.untilHint);
+function untilText({ starts_at: start }, item) {
   const time = item ? item.on_sale_until : start && start > serverClock.now() && start;
-  field.control.value = time ? localTimeOf(time) : '';
-  return field;
+  return time ? localTimeOf(time) : '';
 }
 
-/**
- * @param {Api.Item | undefined} item
- * @param {string} currency
- */
-function formOf(item, currency) {
-  const written = (/** @type {number | undefined} */ amount) => (
-    amount === undefined ? '' : formatForField(amount, currency));
+function newForm() {
   const amountField = (/** @type {'price' | 'goal' | 'value'} */ name, hint = '') => (
-    new AmountField(LABELS[name], { name, value: written(item?.[name]) }, hint));
-  const countField = (/** @type {'stock' | 'max_per_buyer'} */ name) => new Field(LABELS[name],
-    textInput(name, { inputMode: 'numeric', value: String(item?.[name] ?? '') }),
-    texts.orders.countHint);
-  const tax = new PercentField(LABELS.tax_percent, 'tax_percent');
-  tax.show(item?.tax_percent);
+    new AmountField(LABELS[name], { name }, hint));
+  const countField = (/** @type {'stock' | 'max_per_buyer' | 'seats'} */ name,
+    hint = texts.orders.countHint) => (
+    new Field(LABELS[name], textInput(name, { inputMode: 'numeric' }), hint));
   return {
-    name: new Field(LABELS.name, textInput('name', { value: item?.name ?? '' })),
-    levels: new Field(LABELS.levels,
-      textInput('levels', { value: item?.levels?.map(written).join('; ') ?? '' }),
-      texts.orders.levelsHint),
+    name: new Field(LABELS.name, textInput('name')),
+    levels: new Field(LABELS.levels, textInput('levels'), texts.orders.levelsHint),
     price: amountField('price'),
     goal: amountField('goal', texts.orders.goalHint),
     value: amountField('value', texts.selling.valueHint),
     stock: countField('stock'),
     max_per_buyer: countField('max_per_buyer'),
-    tax_percent: tax,
-    seats: new Field(LABELS.seats,
-      textInput('seats', { inputMode: 'numeric', value: String(item?.seats ?? 1) }),
-      texts.ticketing.seatsHint),
+    tax_percent: new PercentField(LABELS.tax_percent, 'tax_percent'),
+    seats: countField('seats', texts.ticketing.seatsHint),
   };
 }
 
 /**
+ * @param {ReturnType<typeof newForm>} form
+ * @param {Api.Item | undefined} item
+ * @param {string} currency
+ */
+function fillForm(form, item, currency) {
+  const written = (/** @type {number | undefined} */ amount) => (
+    amount === undefined ? '' : formatForField(amount, currency));
+  form.name.control.value = item?.name ?? '';
+  form.levels.control.value = item?.levels?.map(written).join('; ') ?? '';
+  for (const name of /** @type {const} */ (['price', 'goal', 'value'])) {
+    form[name].control.value = written(item?.[name]);
+  }
+  form.stock.control.value = String(item?.stock ?? '');
+  form.max_per_buyer.control.value = String(item?.max_per_buyer ?? '');
+  form.seats.control.value = String(item?.seats ?? 1);
+  form.tax_percent.show(item?.tax_percent);
+}
+
+/**
  * Returns null after showing the problems.
- * @param {ReturnType<typeof formOf>} form
+ * @param {ReturnType<typeof newForm>} form
  * @param {ItemKind} kind
  * @param {string} currency
  */

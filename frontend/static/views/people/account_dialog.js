@@ -1,5 +1,6 @@
 // The dialog in which an operator or a clerk changes an account.
 
+import { read } from '../../connection/requests.js';
 import { updateIdentity } from '../../connection/session.js';
 import { write } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
@@ -15,6 +16,7 @@ import { nameProblem } from '../../state/identity.js';
 import { labelOf, ownPaddleOf, paddleProblem, wordsOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { offerToVoidBids } from '../corrections/open_bids.js';
+import { FormEdits } from '../frame/form_edits.js';
 import { confirmDeletion } from './deletion_question.js';
 import { askToMerge, mayMerge } from './merge_dialog.js';
 import { LimitField, RoleField } from '../guest_fields/account_fields.js';
@@ -23,7 +25,8 @@ import { EmailFields } from '../guest_fields/email_fields.js';
 // account: as the server lists it. accounts: all, with their paddles in the chosen sale. Resolves
 // when the dialog is closed.
 export function changeAccount(account, identity, accounts) {
-  return opened(new AccountDialog(account, identity, accounts).root);
+  const dialog = new AccountDialog(account, identity, accounts);
+  return dialog.edits.guardUntil(opened(dialog.root));
 }
 
 class AccountDialog {
@@ -31,45 +34,35 @@ class AccountDialog {
   #others;
   #path;
   #name;
-  #savedName;
   #number;
   #email;
   #paddle;
-  #savedPaddle;
   #isMerged;
   #state;
   #limit;
-  #savedLimit;
   #role;
-  #savedRole;
   #status;
   #link = element('div', { className: 'new-link', hidden: true });
   #suspend;
 
   constructor(account, identity, accounts) {
-    const { number, name, role, state, limit } = account;
+    const { number, role, state } = account;
     const inSale = accounts.find((one) => one.number === number);
     this.#isMerged = account.merged_into !== undefined;
     this.#identity = identity;
     this.#others = accounts.filter((one) => one.number !== number && one.state !== 'deleted');
     this.#path = `api/accounts/${number}`;
-    this.#savedName = name ?? '';
-    this.#name = new Field(texts.operators.name,
-      textInput('name', { maxLength: 255, value: this.#savedName }));
+    this.#name = new Field(texts.operators.name, textInput('name', { maxLength: 255 }));
     this.#name.root.hidden = state === 'deleted' || this.#isMerged;
     this.#number = number;
     this.#email = new EmailFields(identity, account);
     this.#email.root.hidden = role !== 'bidder' || state === 'deleted' || this.#isMerged;
-    this.#savedPaddle = ownPaddleOf(account) ?? '';
-    this.#paddle = new Field(texts.invoice.paddle,
-      textInput('paddle', { value: this.#savedPaddle }), texts.operators.paddleHint);
+    this.#paddle = new Field(texts.invoice.paddle, textInput('paddle'), texts.operators.paddleHint);
     this.#paddle.root.hidden = state === 'deleted'
       || (inSale.paddle !== account.paddle && !this.#isMerged);
-    this.#limit = new LimitField(limit === null ? '' : formatForField(limit));
+    this.#limit = new LimitField('');
     this.#limit.setHint(`${texts.operators.limitHint} ${texts.guests.replacesOwn}`);
     this.#role = new RoleField(role);
-    this.#savedLimit = limit;
-    this.#savedRole = role;
     this.#limit.root.hidden = this.#isMerged;
     this.#role.root.hidden = !identity.isOperator || this.#isMerged;
     const title = element('h2', { className: 'data', textContent: labelOf(inSale, Infinity) });
@@ -98,6 +91,17 @@ class AccountDialog {
     this.#status = new FormStatus(form);
     this.#setState(state);
     onSubmit(form, () => this.#save());
+    this.edits = new FormEdits([form], {
+      fill: (stored) => this.#fill(stored), reread: async () => (await read(this.#path)).account,
+    });
+    this.edits.show(account);
+  }
+
+  #fill(account) {
+    this.#name.control.value = account.name ?? '';
+    this.#paddle.control.value = ownPaddleOf(account) ?? '';
+    this.#limit.control.value = account.limit === null ? '' : formatForField(account.limit);
+    this.#role.control.value = account.role;
   }
 
   #switchState({ number, merged }, name) {
@@ -111,27 +115,27 @@ class AccountDialog {
     }, (voided) => voided ?? texts.account.saved);
   }
 
-  // A field is sent only after a change, since somebody else may have written it meanwhile.
-  async #save() {
+  // Returns the changed fields, or null after showing the problems.
+  #checked() {
     const name = this.#name.value;
-    const isRenamed = name !== this.#savedName;
     const limit = this.#limit.read();
-    const isName = this.#name.showProblem(isRenamed ? nameProblem(name) : null);
     const paddle = this.#paddle.value.trim();
-    if (!this.#paddle.showProblem(paddleProblem(paddle)) || !isName || limit === undefined) return;
-    if (!this.#email.check() || !await this.#email.confirm()) return;
-    const fields = limit === this.#savedLimit || this.#isMerged ? {} : { limit };
-    if (paddle !== this.#savedPaddle || this.#isMerged) fields.paddle = paddle || null;
-    if (isRenamed) fields.name = name;
-    const role = this.#role.value;
-    if (role !== this.#savedRole) fields.role = role;
-    this.#change(fields, () => {
-      this.#savedLimit = limit;
-      this.#savedRole = role;
-      this.#savedName = name;
-      this.#savedPaddle = paddle;
-      return isRenamed ? this.#namesakeNote(name) : '';
-    });
+    const isRenamed = this.edits.touches(this.#name);
+    const isName = this.#name.showProblem(isRenamed ? nameProblem(name) : null);
+    const isPaddle = this.#paddle.showProblem(paddleProblem(paddle));
+    if (!isName || !isPaddle || limit === undefined || !this.#email.check()) return null;
+    if (this.#isMerged) return { paddle: paddle || null };
+    return this.edits.changedOf({ name, limit, paddle: paddle || null, role: this.#role.value });
+  }
+
+  async #save() {
+    if (this.#checked() === null || !await this.#email.confirm()) return;
+    this.#status.follow((onRetry) => this.edits.save(() => this.#checked(), async (fields) => {
+      await this.#email.save(this.#number, onRetry);
+      if (Object.keys(fields).length > 0) await write('PATCH', this.#path, fields, onRetry);
+      return fields;
+    }), (fields) => (fields === null ? ''
+      : `${texts.account.saved} ${this.#namesakeNote(fields.name ?? '')}`.trim()));
   }
 
   #namesakeNote(name) {
@@ -145,13 +149,6 @@ class AccountDialog {
     this.#state = state;
     setText(this.#suspend, state === 'active'
       ? texts.operators.suspend : texts.operators.activate);
-  }
-
-  #change(fields, onDone) {
-    this.#status.follow(async (onRetry) => {
-      await this.#email.save(this.#number, onRetry);
-      if (Object.keys(fields).length > 0) await write('PATCH', this.#path, fields, onRetry);
-    }, () => `${texts.account.saved} ${onDone()}`.trim());
   }
 
   #makeLink(account) {

@@ -18,7 +18,6 @@ export class FeeFields {
   #lotFee = new AmountField(texts.fees.lotFee, { name: 'lot_fee' }).sentAs('fees.lot_fee');
   #commissionTax = new PercentField(texts.fees.commissionTax, 'commission_tax_percent')
     .sentAs('fees.commission_tax_percent');
-  #shown = '';
 
   root = element('div', { className: 'fee-fields' },
     element('p', { className: 'note', textContent: texts.fees.hint }), this.#premium.root,
@@ -37,10 +36,7 @@ export class FeeFields {
     this.#lotFee.control.value = fees.lot_fee ? formatForField(fees.lot_fee, currency) : '';
     this.#lotFee.clear();
     this.#commissionTax.show(fees.commission_tax_percent);
-    this.#shown = this.#entries;
   }
-
-  get hasChanged() { return this.#entries !== this.#shown; }
 
   /**
    * Returns undefined after showing the problems.
@@ -59,9 +55,5 @@ export class FeeFields {
     });
     if (members.some(([, value]) => value === undefined)) return undefined;
     return Object.fromEntries(members.filter(([, value]) => value !== null));
-  }
-
-  get #entries() {
-    return JSON.stringify([...this.root.querySelectorAll('input')].map(({ value }) => value));
   }
 }

@@ -50,7 +50,16 @@ export class LotEditor {
     this.#form.open({ edit: id === NEW_LOT ? null : id, again: null });
     this.draw();
     // Deferred, since the heading of the page receives the focus first.
-    queueMicrotask(() => this.#title.focus());
+    queueMicrotask(() => {
+      this.#fitWindow();
+      this.#title.focus();
+    });
+  }
+
+  // Leaves room for what stands above the list, so that the form's button is in sight at once.
+  #fitWindow() {
+    const above = (this.root.parentElement?.getBoundingClientRect().top ?? 0) + scrollY;
+    this.root.style.setProperty('--above', `${above}px`);
   }
 
   draw() {

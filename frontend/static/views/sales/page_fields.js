@@ -14,7 +14,7 @@ import { PictureField } from '../selling/picture_field.js';
 import { SponsorFields } from './sponsor_fields.js';
 
 export class PageFields {
-  #cover = new PictureField(texts.announcing.cover, 'photograph');
+  cover = new PictureField(texts.announcing.cover, 'photograph');
   #story = new Field(texts.announcing.story, element('textarea', { name: 'description', rows: 8 }),
     texts.announcing.storyHint);
   #goal = new AmountField(texts.orders.goal, { name: 'goal' }, texts.announcing.goalHint);
@@ -24,7 +24,7 @@ export class PageFields {
   #sponsorList = new SponsorList();
   #address = element('a', { className: 'data' });
   #reach = element('span');
-  nodes = [this.#cover.root, this.#story.root, this.#goal.root, this.#showsTotal.root,
+  nodes = [this.cover.root, this.#story.root, this.#goal.root, this.#showsTotal.root,
     this.#sponsors.root];
 
   /** @param {Model['house']} house */
@@ -38,7 +38,7 @@ export class PageFields {
 
   /** @param {Api.Sale} sale */
   show(sale) {
-    this.#cover.hash = sale.cover ?? null;
+    this.cover.hash = sale.cover ?? null;
     this.#story.control.value = sale.description ?? '';
     this.#goal.control.value = sale.goal ? formatForField(sale.goal, sale.currency) : '';
     this.#showsTotal.control.checked = sale.show_total === true;
@@ -54,7 +54,7 @@ export class PageFields {
    */
   valuesIn(currency) {
     return {
-      cover: this.#cover.hash, goal: this.#goal.peek({ currency }) || null,
+      cover: this.cover.hash, goal: this.#goal.peek({ currency }) || null,
       description: this.#story.value.trim(), sponsors: this.#sponsors.sponsors,
       show_total: this.#showsTotal.control.checked,
     };
@@ -68,11 +68,6 @@ export class PageFields {
     setText(this.#reach, saved.listed && !saved.rehearsal ? '' : texts.announcing.notIndexed);
   }
 
-  /** Resolves when all pictures are uploaded. */
-  ready() {
-    return Promise.all([this.#cover.ready(), this.#sponsors.ready()]);
-  }
-
   /**
    * Returns false after showing the problems.
    * @param {string | null} currency
@@ -80,7 +75,7 @@ export class PageFields {
   check(currency) {
     const isLong = bytesOf(this.#story.value.trim()).length > DESCRIPTION_BYTES;
     return [
-      this.#cover.check(), this.#story.showProblem(isLong ? texts.selling.tooLong : null),
+      this.cover.check(), this.#story.showProblem(isLong ? texts.selling.tooLong : null),
       readOptional(this.#goal, currency) !== undefined, this.#sponsors.check(),
     ].every(Boolean);
   }

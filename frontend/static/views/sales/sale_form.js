@@ -15,13 +15,14 @@ import { ButtonChoice } from '../../parts/button_choice.js';
 import { button, check, select, textInput } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { registerEntry } from '../../parts/form_entries.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { saleHashOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/staff_texts.js';
+import { FormEdits } from '../frame/form_edits.js';
 import { timeZones } from '../house/house_choices.js';
 import { FormGroups } from '../frame/form_groups.js';
 import { saleHash } from '../frame/page_sale.js';
-import { UnsavedChanges } from '../frame/unsaved_changes.js';
 import { RuleOptions } from '../selling/rule_options.js';
 import { askToMailGuests } from '../ticketing/guest_mail.js';
 import { LimitFields } from '../ticketing/limit_fields.js';
@@ -37,8 +38,8 @@ export class SaleForm {
   #id = null;
   /** @type {Api.Sale | null} as it was read */
   #sale = null;
-  /** @type {Record<string, unknown>} the entries before the user's changes */
-  #before = {};
+  /** @type {Api.Sale | null} before a save whose later steps have not succeeded yet */
+  #beforeSave = null;
   // It is not stored, and only decides what the form of a new sale asks and proposes.
   #kind = new ButtonChoice(texts.staff.kindOfSale,
     { fundraiser: texts.staff.fundraiser, commercial: texts.staff.commercial },
@@ -70,9 +71,10 @@ export class SaleForm {
   #button = element('button', { className: 'button button-primary' });
   #form;
   #status;
-  #unsaved;
+  /** @type {FormEdits<(Api.Sale & {terms?: string}) | null>} */
+  #edits;
   /** @type {Loader<With<Api.Sale, 'terms'>>} */
-  #loader = new Loader(readSale, { readsOnce: true, onData: (sale) => this.#fill(sale) });
+  #loader = new Loader(readSale, { readsOnce: true, onData: (sale) => this.#show(sale) });
   actions = element('a', { className: 'button', textContent: texts.announcing.open });
 
   /** @param {Model} model */
@@ -105,8 +107,20 @@ export class SaleForm {
       event.preventDefault();
       this.#status.follow((onRetry) => this.#submit(onRetry), (words) => words);
     });
-    this.#unsaved = new UnsavedChanges(this.#form, () => this.#load());
-    this.root = element('div', { className: 'view' }, this.#unsaved.root,
+    registerEntry({
+      name: 'kind', node: this.#kind.root, read: () => this.#kind.value,
+      write: (kind) => { this.#kind.value = kind; },
+    });
+    this.#edits = new FormEdits([this.#form], {
+      identity: model.identity, fill: (sale) => this.#fill(sale),
+      reread: async (sale) => sale && readSale(sale.id),
+      onShown: () => {
+        this.#groups.draw();
+        this.#drawPreview();
+      },
+    });
+    this.#form.prepend(this.#edits.note);
+    this.root = element('div', { className: 'view' },
       element('div', { className: 'announcement' }, this.#form, this.#page.preview));
   }
 
@@ -117,16 +131,18 @@ export class SaleForm {
     const group = this.#groups.around(this.#page.nodes[0]);
     group.hidden = saleId === null;
     group.open = query.get('show') === 'page';
-    if (!this.#unsaved.resume(saleId ?? '')) this.#load();
-  }
-
-  #load() {
+    this.#beforeSave = null;
     this.#status.show('');
     for (const node of [this.#form, this.#tell, this.#page.preview, this.actions]) {
       node.hidden = true;
     }
     this.#loader.start(this.#id);
-    if (this.#id === null) this.#fill(null);
+    if (this.#id === null) this.#show(null);
+  }
+
+  /** @param {Api.Sale | null} sale */
+  #show(sale) {
+    this.#edits.show(sale, `sale ${sale?.id ?? 'new'}`);
   }
 
   /** @param {(Api.Sale & {terms?: string}) | null} sale */
@@ -160,14 +176,11 @@ export class SaleForm {
     this.#limits.show(sale, (sale === null ? sales.all : [sale]).some((one) => one.takes_cards));
     this.#event.show(sale ?? {});
     this.#kind.root.hidden = sale !== null;
-    if (sale === null) this.#proposeForKind();
     this.#rules.sale = sale;
+    if (sale === null) this.#proposeForKind();
     this.#fees.show(sale);
     this.#currency.control.disabled = sale !== null && sale.lot_count > 0;
     this.#rehearsal.root.hidden = sale !== null;
-    this.#before = sale === null ? {} : this.#entries;
-    this.#groups.draw();
-    this.#drawPreview();
   }
 
   #drawPreview() {
@@ -176,12 +189,13 @@ export class SaleForm {
     this.#page.drawPreview({ ...this.#sale, name, listed, ...this.#event.values });
   }
 
-  // A commercial sale has no event and no tickets, but its times and fees matter.
+  // A commercial sale has no event and no tickets, but its times, fees and steps matter.
   #proposeForKind() {
     const isCommercial = this.#kind.value === 'commercial';
     for (const node of this.#event.nodes) node.hidden = isCommercial;
     for (const one of [this.#closes, this.#fees]) this.#groups.around(one.root).open = isCommercial;
     this.#limits.proposeBidders(!isCommercial);
+    this.#rules.proposeSteps(isCommercial);
     this.#proposeLimit();
   }
 
@@ -210,16 +224,18 @@ export class SaleForm {
     };
   }
 
-  /**
-   * Returns null after showing the problems. It leaves out the unchanged fields, so as not to
-   * overwrite what another desk has saved meanwhile.
-   */
+  /** Returns the fields to send, or null after showing the problems. */
   #checked() {
     const entries = this.#entries;
     const { name, currency, terms, video_url: video } = entries;
+    const isNew = this.#sale === null;
+    const sends = (/** @type {{root: HTMLElement}} */ part) => isNew || this.#edits.touches(part);
+    const sources = {
+      currency: [this.#currency], opens_at: [this.#opens], cover: [this.#page.cover],
+    };
     /** @type {Api.SaleChange} */
-    const fields = Object.fromEntries(Object.entries(entries)
-      .filter(([member, value]) => JSON.stringify(value) !== JSON.stringify(this.#before[member])));
+    const fields = Object.fromEntries(
+      Object.entries(isNew ? entries : this.#edits.changedOf(entries, sources)));
     const now = this.#model.clock.now();
     if ('opens_at' in fields) fields.opens_at = this.#opens.read(now);
     if ('closes_at' in fields) fields.closes_at = this.#closes.read(now);
@@ -234,12 +250,10 @@ export class SaleForm {
     const tooLong = (/** @type {string} */ text, /** @type {number} */ most) => (
       bytesOf(text).length > most ? texts.selling.tooLong : null);
     const isCode = /^[A-Z]{3}$/.test(currency);
-    const limits = this.#limits.read(isCode ? currency : null);
+    const limits = sends(this.#limits) ? this.#limits.read(isCode ? currency : null) : {};
     this.#rules.saleCurrency = isCode ? currency : null;
-    if (this.#id === null || this.#rules.differsFromSale) {
-      fields.defaults = this.#rules.read() ?? undefined;
-    }
-    if (this.#fees.hasChanged) fields.fees = this.#fees.read(isCode ? currency : null);
+    if (sends(this.#rules)) fields.defaults = this.#rules.read() ?? undefined;
+    if (this.#edits.touches(this.#fees)) fields.fees = this.#fees.read(isCode ? currency : null);
     const isRight = [
       this.#name.showProblem(name === '' ? texts.staff.nameWanted : tooLong(name, SALE_NAME_BYTES)),
       !this.#hasEvent || this.#event.check(),
@@ -261,15 +275,38 @@ export class SaleForm {
    * @param {OnRetry} onRetry
    */
   async #submit(onRetry) {
-    const sale = this.#sale;
-    await this.#page.ready();
-    if (sale !== this.#sale) return ''; // another sale is in the form now
-    const fields = this.#checked();
-    if (fields === null) {
+    const id = this.#id;
+    const saved = await this.#edits.save(() => {
+      const fields = this.#checked();
+      if (fields !== null) return fields;
       /** @type {HTMLElement | null} */ (this.#form.querySelector('[aria-invalid]'))?.focus();
       throw new RequestError(texts.announcing.notSaved, 400);
-    }
-    if (sale === null) return this.#create(fields, onRetry);
+    }, (fields) => (
+      this.#sale === null ? this.#create(fields, onRetry) : this.#edit(this.#sale, fields, onRetry)
+    ));
+    if (saved === null) return '';
+    const before = this.#beforeSave ?? saved;
+    const early = saved.starts_at === before.starts_at ? []
+      : await readEarlyLots(saved, this.#model.clock.now());
+    await this.#model.sales.refresh();
+    if (id === null) location.hash = saleHash(saved.id, 'overview');
+    if (id === null || id !== this.#id) return ''; // another sale may be in the form now
+    this.#beforeSave = null;
+    this.#edits.update(saved);
+    if (isMoved(before, saved)) this.#tell.hidden = false;
+    return [this.#tell.hidden ? texts.account.saved : texts.ticketing.savedAndMoved, ...early]
+      .join(' ');
+  }
+
+  /**
+   * @param {Api.Sale} sale
+   * @param {Api.SaleChange} fields
+   * @param {OnRetry} onRetry
+   * @returns {Promise<Api.Sale>}
+   */
+  async #edit(sale, fields, onRetry) {
+    const { terms } = this.#entries;
+    const before = this.#beforeSave ??= sale;
     // The server keeps a fee or a rule that is omitted.
     for (const name of /** @type {const} */ (['fees', 'defaults'])) {
       const emptied = Object.keys(sale[name] ?? {}).map((member) => [member, null]);
@@ -277,33 +314,21 @@ export class SaleForm {
     }
     const saved = Object.keys(fields).length === 0 ? sale
       : await editSale(sale.id, fields, onRetry);
-    await moveTicketOffers(sale, saved, onRetry);
-    const early = saved.starts_at === sale.starts_at ? []
-      : await readEarlyLots(saved, this.#model.clock.now());
-    await this.#model.sales.refresh();
-    if (sale !== this.#sale) return '';
-    this.#unsaved.forget();
-    this.#fill({ terms: this.#entries.terms, ...saved });
-    if (isMoved(sale, saved)) this.#tell.hidden = false;
-    return [this.#tell.hidden ? texts.account.saved : texts.ticketing.savedAndMoved, ...early]
-      .join(' ');
+    await moveTicketOffers(before, saved, onRetry);
+    return { terms, ...saved };
   }
 
   /**
    * @param {Api.SaleChange} fields
    * @param {OnRetry} onRetry
    */
-  async #create(fields, onRetry) {
+  #create(fields, onRetry) {
     const given = Object.entries(fields)
       .filter(([member, value]) => value !== null || member === 'guest_limit');
     const { name, currency } = this.#entries;
-    const { id } = await createSale({
+    return createSale({
       ...Object.fromEntries(given), name, currency, rehearsal: this.#rehearsal.control.checked,
     }, onRetry);
-    this.#unsaved.forget();
-    await this.#model.sales.refresh();
-    location.hash = saleHash(id, 'overview');
-    return '';
   }
 
   async #mailGuests() {

@@ -64,7 +64,8 @@ export class SellPage {
       else tab.removeAttribute('aria-current');
     }
     const edit = query.get('edit');
-    setText(this.#title, edit === null ? texts.shell.sell : texts.selling.editTitle);
+    const title = open === 'import' ? texts.staff.importLots : texts.shell.sell;
+    setText(this.#title, edit === null ? title : texts.selling.editTitle);
     this.#choice.hidden = isFramed || edit !== null || open === 'bids';
     this.#help.hidden = isFramed;
     this.#sale = isFramed ? this.#ofFrame : this.#field;

@@ -5,6 +5,7 @@ import { SPONSOR_NAME_BYTES, SPONSOR_URL_BYTES, SPONSORS } from '../../limits.js
 import { button, textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { registerEntry } from '../../parts/form_entries.js';
 import { isLink } from '../../parts/paragraphs.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PictureField } from '../selling/picture_field.js';
@@ -20,6 +21,15 @@ export class SponsorFields {
   root = element('div', { className: 'sponsor-fields' },
     element('h3', { textContent: texts.announcing.sponsors }), this.#list, this.#add);
 
+  constructor() {
+    registerEntry({
+      name: 'sponsors', node: this.root, read: () => this.sponsors,
+      write: (sponsors) => { this.sponsors = sponsors; },
+      ready: () => Promise.all(this.#rows.map(({ logo }) => logo.ready())),
+      describe: (sponsors) => sponsors.map(({ name }) => name).join(', '),
+    });
+  }
+
   /** Without the rows that are empty. */
   get sponsors() {
     return this.#rows.map(({ sponsor }) => sponsor)
@@ -34,11 +44,6 @@ export class SponsorFields {
   /** Returns false after showing the problems. */
   check() {
     return this.#rows.map((row) => row.check()).every(Boolean);
-  }
-
-  /** Resolves when all logos are uploaded. */
-  ready() {
-    return Promise.all(this.#rows.map(({ logo }) => logo.ready()));
   }
 
   /** @param {Api.Sponsor} sponsor */

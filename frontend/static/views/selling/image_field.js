@@ -8,6 +8,7 @@ import { onceReconnected } from '../../connection/reconnects.js';
 import { IMAGES_A_LOT } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
+import { registerEntry } from '../../parts/form_entries.js';
 import { texts } from '../../texts/staff_texts.js';
 import { ImageProblem, shrinkImage } from './shrink_image.js';
 
@@ -35,7 +36,7 @@ export class ImageField {
   #types;
 
   // types: see shrinkImage().
-  constructor({ title = texts.selling.images, most = IMAGES_A_LOT, types } = {}) {
+  constructor({ title = texts.selling.images, most = IMAGES_A_LOT, types, name = 'images' } = {}) {
     this.#most = most;
     this.#types = types;
     this.#add = element('li', { className: 'image-add' });
@@ -51,6 +52,10 @@ export class ImageField {
       element('legend', { textContent: title }),
       this.#list, this.#problem, this.#status);
     this.#list.append(this.#add);
+    registerEntry({
+      name, node: this.root, read: () => this.images, write: (images) => { this.images = images; },
+      ready: () => this.ready(),
+    });
     this.#update();
   }
 

@@ -1,8 +1,8 @@
 // The form for one lot: a new one, one that is changed before its first bid, or one that is sold
-// again. The browser stores the entries of the seller until they are sent.
+// again.
 
+import { Loader } from '../../connection/loader.js';
 import { readLeanAuction } from '../../connection/reads.js';
-import { assertRequestError } from '../../connection/requests.js';
 import { createLot, editLot, readReserve, relistLot } from '../../connection/staff_requests.js';
 import { formatForField } from '../../format/amounts.js';
 import { eveningAfter, localTimeOf, readLocalTime } from '../../format/dates.js';
@@ -10,7 +10,6 @@ import { formatFullTime, formatMoney, formatRelative } from '../../format/locale
 import { shortened } from '../../format/text.js';
 import { DURATION_MAX_SECONDS } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
-import { button } from '../../parts/button.js';
 import { ButtonChoice } from '../../parts/button_choice.js';
 import { element, newId, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -20,8 +19,8 @@ import { PercentField } from '../../parts/percent_field.js';
 import { hashOf } from '../../parts/router.js';
 import { countCategories } from '../../state/list_order.js';
 import { fieldsWhere } from '../../state/lot_fields.js';
-import { loadJson, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
+import { FormEdits } from '../frame/form_edits.js';
 import { FormGroups } from '../frame/form_groups.js';
 import { withFoundSeller } from '../guest_fields/consignors.js';
 import { CatalogueFields, catalogueValues } from './catalogue_fields.js';
@@ -30,7 +29,6 @@ import { ImageField } from './image_field.js';
 import { OF_SALE, RuleOptions, ruleValues } from './rule_options.js';
 import { withTwiceDecided } from './twice_question.js';
 
-const DRAFT = 'gavel.draft';
 const DAYS = 7; // until the end, unless the seller chooses another one
 const NAME_SHOWN = 80;
 // These differ from lot to lot. The others stay for the next one.
@@ -39,10 +37,10 @@ const OF_ONE_LOT = fieldsWhere(({ kind, stays }) => kind !== 'rule' && !stays);
 export class LotForm {
   #model;
   #inList;
-  #purpose = null; // { kind: 'new', 'edit' or 'again', id, isDone: the next lot is a new one }
-  #isFilling = false; // true while the form changes its own values
-  #isWaiting = false; // for images, before the lot can be sent
-  #before = {}; // the values of the lot that is edited
+  // { kind: 'new', 'edit' or 'again', id, user, isDone: the next lot is a new one }
+  #purpose = null;
+  #wasLive = false; // the lot that is edited
+  #lot = null; // that is edited or sold again, with its reserve
   #chosenSale = null; // for a new lot
   #editedSale = null; // of the lot that is edited
   #number = new Field(texts.selling.lotNumber, element('input', {
@@ -65,8 +63,11 @@ export class LotForm {
     { timed: texts.selling.onPhones, live: texts.selling.byAuctioneer },
     () => { this.#options.isLive = this.#kind.value === 'live'; });
   #kindHint = element('p', { className: 'note', textContent: texts.selling.kindChanges });
-  #unsaved = element('p', { className: 'note', hidden: true }, texts.staff.unsaved, ' ',
-    button(texts.staff.discardChanges, () => this.#discardDraft(), 'link-button'));
+  #edits;
+  #loader = new Loader(readLot, {
+    readsOnce: true, onData: (lot) => this.#show(lot),
+    onError: (error) => this.#status.showError(error),
+  });
   #groups = null;
   #options;
   #preview;
@@ -88,8 +89,13 @@ export class LotForm {
     category.addEventListener('focus', () => this.#suggestCategories());
     const row = (...nodes) => element('div', { className: 'field-row' }, ...nodes);
     const { estimate, value, notes } = this.#catalogue;
-    this.#form = element('form', { noValidate: true, autocomplete: 'off' },
-      this.#unsaved, this.#images.root, this.#name.root, this.#categories);
+    this.#form = element('form', { noValidate: true, autocomplete: 'off' });
+    this.#edits = new FormEdits([this.#form], {
+      identity: model.identity, fill: (lot) => this.#fill(lot), onShown: () => this.#arrange(),
+      reread: async (lot) => (this.#purpose?.kind === 'edit' ? readLot(lot.id) : lot),
+      secrets: ['reserve'], scoped: [...OF_SALE, 'closes_at', 'lot_number'],
+    });
+    this.#form.append(this.#edits.note, this.#images.root, this.#name.root, this.#categories);
     if (!inList) {
       this.#form.id = 'create-form';
       this.#form.append(this.#number.root, this.#category.root, this.#description.root,
@@ -117,10 +123,7 @@ export class LotForm {
       event.preventDefault();
       if (!this.#form.inert) this.#submit(); // old browsers ignore `inert`
     });
-    this.#form.addEventListener('input', () => {
-      this.#update();
-      this.#saveDraft();
-    });
+    this.#form.addEventListener('input', () => this.#update());
   }
 
   // currency: of the house, or null.
@@ -135,29 +138,35 @@ export class LotForm {
       && JSON.stringify(sale?.defaults) === JSON.stringify(this.#chosenSale?.defaults)) return;
     this.#chosenSale = sale;
     if (this.#purpose === null || this.#purpose.kind === 'edit') return;
-    this.#options.sale = sale;
-    this.#put({});
+    // Filling the form would remove a picture that is still on its way.
+    if (this.#images.isBusy) this.#images.ready().then(() => this.#showInSale());
+    else this.#showInSale();
   }
 
   get #sale() { return this.#purpose?.kind === 'edit' ? this.#editedSale : this.#chosenSale; }
 
   // edit and again: the id of a lot, or null.
-  async open({ edit, again }) {
-    const purpose = { kind: 'new', id: null };
+  open({ edit, again }) {
+    const purpose = { kind: 'new', id: null, user: this.#model.identity.account?.number };
     if (again !== null) Object.assign(purpose, { kind: 'again', id: again });
     if (edit !== null) Object.assign(purpose, { kind: 'edit', id: edit });
-    const isSame = purpose.kind === this.#purpose?.kind && purpose.id === this.#purpose.id;
+    const isSame = this.#purpose !== null
+      && ['kind', 'id', 'user'].every((name) => purpose[name] === this.#purpose[name]);
     const isSoldAgain = isSame && purpose.kind === 'again' && this.#purpose.isDone;
-    if (isSame && purpose.kind !== 'edit' && !isSoldAgain) return;
+    if (isSame && purpose.kind !== 'edit' && !isSoldAgain && !this.#form.inert) return;
     this.#purpose = purpose;
     const save = this.#inList ? texts.selling.saveAndNext : texts.selling.save;
     setText(this.#button, purpose.kind === 'edit' ? save : texts.selling.create);
     this.#options.purpose = purpose.kind === 'edit' ? 'edit' : 'lot';
     this.#link.hidden = true;
-    this.#status.show('');
-    this.#form.inert = purpose.id !== null;
-    this.#fill({}, []);
-    if (purpose.id !== null) await this.#load(purpose);
+    this.#loader.start(purpose.id);
+    if (purpose.id === null) {
+      this.#show(null);
+      return;
+    }
+    this.#form.inert = true;
+    this.#edits.show(null);
+    this.#status.show(texts.selling.loading, 'waiting');
   }
 
   draw() {
@@ -165,98 +174,64 @@ export class LotForm {
     this.#drawKind();
   }
 
-  async #load(purpose) {
-    this.#status.show(texts.selling.loading, 'waiting');
-    try {
-      const raw = await readLeanAuction(purpose.id);
-      const reserve = await readReserve(purpose.id);
-      if (this.#purpose !== purpose) return;
-      const { images = [], sale_id: id, currency } = raw;
-      this.#editedSale = id === undefined ? null : { id, currency, defaults: {} };
-      this.#before = {
-        ...valuesOf({ ...raw, reserve }, purpose.kind), images: JSON.stringify(images),
-      };
-      // Outside sales, the house's own lots have the operator who made them as their seller.
-      const isOwn = id === undefined && this.#model.identity.is(raw.seller);
-      if (purpose.kind === 'again' && isOwn) this.#before.seller = '';
-      this.#fill(this.#before, images);
-      const hasReserve = purpose.kind === 'again' && raw.reserve_met !== undefined;
-      if (hasReserve) this.#options.unfold();
-      this.#status.show(hasReserve && reserve === null ? texts.selling.oldReserveUnknown : '');
-      this.#form.inert = false;
-    } catch (error) {
-      assertRequestError(error);
-      if (this.#purpose !== purpose) return;
-      this.#purpose = null; // opening the page again tries again
-      this.#status.showError(error);
-    }
-  }
-
   // ---- Values -------------------------------------------------------------------------
 
-  get #controls() {
-    return [...this.#form.elements].filter(({ name, type }) => (
-      name !== '' && type !== 'file' && type !== 'radio'));
+  // Each edited lot has its own draft, since the list lets the user go from one to another.
+  #show(lot) {
+    const { kind, id, isDone } = this.#purpose;
+    this.#form.inert = false;
+    this.#edits.show(lot, id === null || isDone ? 'new lot' : `${kind} lot ${id}`,
+      kind === 'edit' ? '' : this.#chosenSale?.id);
+    const hasReserve = kind === 'again' && lot?.reserve_met !== undefined;
+    if (hasReserve) this.#options.unfold();
+    this.#status.show(hasReserve && lot.reserve === null ? texts.selling.oldReserveUnknown : '');
   }
 
-  get #values() {
-    return Object.fromEntries(this.#controls.map(({ name, type, checked, value }) => (
-      [name, type === 'checkbox' ? checked : value])));
+  #showInSale() {
+    if (this.#purpose && this.#purpose.kind !== 'edit' && !this.#form.inert) this.#show(this.#lot);
   }
 
-  // Fields without a value get their default. A stored draft of this lot replaces everything.
-  #fill(values, images) {
-    const draft = loadJson(this.#draftKey);
-    const isOfLot = draft !== null && draft.id === this.#purpose.id;
-    this.#isFilling = true;
+  // lot: null for an empty form. Fields without a value get their default.
+  #fill(lot) {
+    const { sale_id: saleId, currency, images = [] } = lot ?? {};
+    const kind = this.#purpose?.kind;
+    this.#lot = lot;
+    this.#wasLive = Boolean(lot?.live);
+    this.#editedSale = saleId === undefined ? null : { id: saleId, currency, defaults: {} };
     this.#form.reset();
     this.#options.sale = this.#sale;
-    if (isOfLot && draft.sale !== this.#sale?.id) {
-      for (const name of [...OF_SALE, 'closes_at', 'lot_number']) delete draft.values[name];
+    const values = { closes_at: this.#usualEnd, ...lot && valuesOf(lot, kind) };
+    // Outside sales, the house's own lots have the operator who made them as their seller.
+    const isOwn = saleId === undefined && lot && this.#model.identity.is(lot.seller);
+    if (kind === 'again' && isOwn) values.seller = '';
+    for (const [name, value] of Object.entries(values)) {
+      const control = this.#form.elements.namedItem(name);
+      control[typeof value === 'boolean' ? 'checked' : 'value'] = value;
     }
-    this.#unsaved.hidden = !isOfLot || this.#purpose.kind !== 'edit';
-    this.#put(isOfLot ? draft.values : values);
-    this.#images.images = isOfLot ? draft.images : images;
-    this.#isFilling = false;
+    this.#images.images = images;
+    this.#arrange();
   }
 
-  #put(values) {
-    for (const control of this.#controls) {
-      const value = values[control.name];
-      if (typeof value === 'boolean') control.checked = value;
-      else if (typeof value === 'string') control.value = value;
-    }
+  get #usualEnd() {
+    return this.#sale === null ? localTimeOf(eveningAfter(this.#model.clock.now(), DAYS)) : '';
+  }
+
+  // Shows the fields that this lot has.
+  #arrange() {
+    const isEdit = this.#purpose?.kind === 'edit';
     const now = this.#model.clock.now();
     const hasPassed = this.#end.value !== '' && !(readLocalTime(this.#end.value).at > now);
-    if (values.closes_at === undefined || (hasPassed && this.#purpose.kind !== 'edit')) {
-      this.#end.control.value = this.#sale === null ? localTimeOf(eveningAfter(now, DAYS)) : '';
-    }
+    if (hasPassed && !isEdit) this.#end.control.value = this.#usualEnd;
     // The house gives a consignor's lot its place in the sale.
     this.#end.root.hidden = this.#sale !== null && !this.#model.identity.isOperator;
-    if (this.#end.root.hidden && this.#purpose.kind !== 'edit') this.#end.control.value = '';
+    if (this.#end.root.hidden && !isEdit) this.#end.control.value = '';
     this.#number.root.hidden = this.#sale === null || this.#end.root.hidden;
     this.#catalogue.hasValue = !this.#end.root.hidden;
     const hasFees = Object.keys(this.#sale?.fees ?? {}).length > 0 || this.#tax.value !== '';
     this.#tax.root.hidden = this.#sale === null || !hasFees || !this.#model.identity.isOperator;
-    this.#number.setHint(this.#purpose.kind === 'edit' ? '' : texts.selling.lotNumberHint);
+    this.#number.setHint(isEdit ? '' : texts.selling.lotNumberHint);
     this.#options.root.dispatchEvent(new Event('input')); // shows the fields that exist now
     this.#update();
-  }
-
-  get #draftKey() { return draftKeyOf(this.#purpose); }
-
-  #discardDraft() {
-    saveText(this.#draftKey, 'null');
-    this.#fill(this.#before, JSON.parse(this.#before.images));
-    this.#name.control.focus();
-  }
-
-  #saveDraft() {
-    if (this.#isFilling || this.#purpose === null || this.#form.inert) return;
-    saveText(this.#draftKey, JSON.stringify({
-      id: this.#purpose.id, sale: this.#sale?.id, values: this.#values,
-      images: this.#images.images,
-    }));
   }
 
   // ---- Hints and preview --------------------------------------------------------------
@@ -264,7 +239,7 @@ export class LotForm {
   // A choice that the sale no longer allows is taken back, or the lot could never be saved.
   #drawKind() {
     const sale = this.#model.sales.find(this.#sale?.id);
-    const wasLive = this.#before.live === true;
+    const wasLive = this.#wasLive;
     const isEdit = this.#purpose?.kind === 'edit';
     this.#kind.root.hidden = isEdit && sale?.state !== 'PREVIEW';
     const isFixed = isEdit && (this.#kind.root.hidden || !this.#inList);
@@ -304,54 +279,54 @@ export class LotForm {
 
   // ---- Sending ------------------------------------------------------------------------
 
-  async #submit() {
-    if (this.#status.busy || this.#isWaiting) return;
+  #submit() {
     const purpose = this.#purpose;
-    let fields = this.#checked();
-    if (fields !== null && this.#images.isBusy) {
-      this.#isWaiting = true;
-      this.#status.show(texts.selling.uploading, 'waiting');
-      await this.#images.ready();
-      this.#isWaiting = false;
-      if (this.#purpose !== purpose) return; // another lot is in the form now
-      fields = this.#checked(); // the seller may have gone on writing
-    }
-    if (fields === null) {
-      this.#status.show('');
+    const read = () => {
+      const fields = this.#checked();
+      if (fields !== null) return fields;
       this.#form.querySelector('[aria-invalid], .images button:not([hidden])')?.focus();
+      return null;
+    };
+    if (this.#status.busy) return;
+    if (read() === null) {
+      this.#status.show('');
       return;
     }
     this.#link.hidden = true;
-    const isEdit = this.#purpose.kind === 'edit';
-    const { images } = this.#images;
-    this.#status.follow(async (onRetry) => {
-      const sent = await withFoundSeller(this.#model.identity, fields, this.#sale?.id ?? null);
-      if (isEdit) return this.#save(sent, images, onRetry);
-      const lot = images.length > 0 ? { ...sent, images } : sent;
-      if (purpose.kind === 'new' || purpose.isDone) return createLot(lot, onRetry);
-      // The form has shown the old reserve and consignor, so an empty field means none.
-      const emptied = { reserve: null, ...this.#model.identity.isOperator && { seller: null } };
-      return withTwiceDecided((twice) => (
-        relistLot(purpose.id, { ...emptied, ...lot, ...twice }, onRetry)), this.#status);
+    this.#status.follow((onRetry) => {
+      if (this.#images.isBusy) this.#status.show(texts.selling.uploading, 'waiting');
+      return this.#edits.save(read, (fields) => (purpose.kind === 'edit'
+        ? this.#edit(purpose, fields, onRetry) : this.#create(purpose, fields, onRetry)));
     }, (answer) => {
       if (answer === null) return '';
-      if (isEdit) return this.#saved(purpose);
-      purpose.isDone = true;
-      return this.#created(answer.auction, fields.name);
+      return purpose.kind === 'edit' ? this.#saved(purpose) : this.#created(purpose, answer);
     });
   }
 
-  // Sends what has changed. The end of a lot can have seconds, which the form does not show.
-  #save(fields, images, onRetry) {
-    const now = { ...this.#values, images: JSON.stringify(images) };
-    const changed = Object.entries({ ...fields, images, live: now.live })
-      .filter(([name]) => now[name] !== this.#before[name] && !(now.live && name === 'closes_at'));
-    return changed.length === 0 ? {}
-      : editLot(this.#purpose.id, Object.fromEntries(changed), onRetry);
+  async #edit({ id }, fields, onRetry) {
+    const { isLive } = this.#options;
+    const changes = this.#edits.changedOf({ ...fields, images: this.#images.images, live: isLive });
+    if (isLive) delete changes.closes_at;
+    if (Object.keys(changes).length === 0) return {};
+    return editLot(id, await this.#withSeller(changes), onRetry);
+  }
+
+  async #create({ id, isDone }, fields, onRetry) {
+    const { images } = this.#images;
+    const lot = await this.#withSeller(images.length > 0 ? { ...fields, images } : fields);
+    // The form has shown the old reserve and consignor, so an empty field means none.
+    const emptied = { reserve: null, ...this.#model.identity.isOperator && { seller: null } };
+    const answer = id === null || isDone ? await createLot(lot, onRetry)
+      : await withTwiceDecided((twice) => (
+        relistLot(id, { ...emptied, ...lot, ...twice }, onRetry)), this.#status);
+    return answer && { auction: answer.auction, name: fields.name };
+  }
+
+  #withSeller(fields) {
+    return withFoundSeller(this.#model.identity, fields, this.#sale?.id ?? null);
   }
 
   #saved(purpose) {
-    saveText(draftKeyOf(purpose), 'null');
     if (this.#purpose !== purpose) return '';
     this.#purpose = null; // the next time the lot is read again
     if (!this.#inList) location.hash = hashOf(['auctions', purpose.id]);
@@ -359,15 +334,12 @@ export class LotForm {
     return '';
   }
 
-  #created(auction, name) {
+  #created(purpose, { auction, name }) {
+    purpose.isDone = true;
     this.#model.identity.addCreated(String(auction.id));
     this.#link.href = hashOf(['auctions', String(auction.id)]);
     this.#link.hidden = false;
-    saveText(this.#draftKey, 'null');
-    const kept = Object.entries(this.#values).filter(([field]) => !OF_ONE_LOT.includes(field));
-    this.#fill(Object.fromEntries(kept), []);
-    // Beside a list the next lot follows. Otherwise the link stands beside the message.
-    (this.#inList ? this.#name.control : this.#link).focus();
+    if (this.#purpose === purpose) this.#beginNext();
     const shown = shortened(name, NAME_SHOWN);
     if (auction.sale_id !== undefined) {
       this.#model.sales.refresh();
@@ -376,6 +348,14 @@ export class LotForm {
     return auction.state === 'SCHEDULED'
       ? texts.selling.willOpen({ lot: shown, time: formatFullTime(auction.opens_at) })
       : texts.selling.isOpen({ lot: shown });
+  }
+
+  #beginNext() {
+    const kept = Object.entries(this.#edits.values).filter(([name]) => !OF_ONE_LOT.includes(name));
+    this.#show(null);
+    this.#edits.enter(Object.fromEntries(kept));
+    // Beside a list the next lot follows. Otherwise the link stands beside the message.
+    (this.#inList ? this.#name.control : this.#link).focus();
   }
 
   // Returns the request's fields without the images, or null after showing the problems.
@@ -419,16 +399,15 @@ export class LotForm {
     const { at, problem = null } = readLocalTime(this.#end.value);
     if (problem !== null) return { problem };
     // The end of a paused lot can be in the past.
-    if (this.#purpose.kind === 'edit' && value === this.#before.closes_at) return { at, problem };
+    if (this.#purpose.kind === 'edit' && !this.#edits.touches(this.#end)) return { at, problem };
     if (at <= now) return { problem: texts.selling.endPassed };
     if (at <= (this.#options.opensAt ?? 0)) return { problem: texts.selling.endBeforeOpening };
     return { at, problem: at - now > DURATION_MAX_SECONDS ? texts.selling.endTooLate : null };
   }
 }
 
-// Each edited lot has its own draft, since the list lets the user go from one to another.
-function draftKeyOf({ kind, id }) {
-  return { new: DRAFT, again: `${DRAFT}.again`, edit: `${DRAFT}.edit.${id}` }[kind];
+async function readLot(id) {
+  return { ...await readLeanAuction(id), reserve: await readReserve(id) };
 }
 
 // raw: an auction of the server.

@@ -14,7 +14,7 @@ export class PictureField {
    */
   constructor(title, kind) {
     const types = kind === 'logo' ? ['image/jpeg'] : undefined;
-    this.#field = new ImageField({ title, most: 1, types });
+    this.#field = new ImageField({ title, most: 1, types, name: kind });
     this.#size = kind === 'logo' ? 'small' : 'large';
     this.root = this.#field.root;
   }

@@ -45,20 +45,20 @@ const USUAL_RULES = {
 // The values with which a lot declines the defaults of its sale.
 export const RULES_OFF = {
   format: 'english', proxy: false, increments: 'none', soft_close: null, retractions: false,
-  live: false,
+  live: false, bids_on_steps: false,
 };
 // The controls for the defaults of a sale.
 export const OF_SALE = [
   'format', 'proxy', 'steps', 'step', 'steps_table', 'soft_minutes', 'soft_times', 'hard_end',
-  'retractions', 'buy_now_policy', 'live',
+  'retractions', 'buy_now_policy', 'live', 'bids_on_steps',
 ];
 
 const OF_FORMAT = {
-  english: ['proxy', 'steps', 'step', 'table', 'soft', 'softTimes', 'hardEnd', 'reserve', 'buyNow',
-    'policy', 'retractions'],
+  english: ['proxy', 'steps', 'step', 'table', 'onSteps', 'soft', 'softTimes', 'hardEnd', 'reserve',
+    'buyNow', 'policy', 'retractions'],
   sealed_first_price: ['reserve'],
   vickrey: ['reserve'],
-  live: ['steps', 'step', 'table', 'reserve'],
+  live: ['steps', 'step', 'table', 'onSteps', 'reserve'],
   dutch: ['floor', 'fall', 'interval'],
 };
 
@@ -91,6 +91,7 @@ export class RuleOptions {
     table: new Field(texts.selling.table, element('textarea', {
       name: 'steps_table', rows: 3, spellcheck: false, placeholder: texts.selling.tableExample,
     }), texts.selling.tableHint).sentAs('increments'),
+    onSteps: check('bids_on_steps', texts.selling.onSteps),
     reserve: new AmountField(texts.selling.reserve, { name: 'reserve' }, texts.selling.reserveHint),
     buyNow: new AmountField(texts.selling.buyNow, { name: 'buy_now_price' }),
     policy: new Field(texts.selling.policy, select('buy_now_policy', BUY_NOW)),
@@ -157,6 +158,11 @@ export class RuleOptions {
   // For the defaults of a sale whose currency is being entered.
   set saleCurrency(code) {
     this.#saleCurrency = code;
+  }
+
+  proposeSteps(areOn) {
+    this.#ofFormat.onSteps.control.checked = areOn;
+    this.#show();
   }
 
   unfold() {
@@ -247,10 +253,11 @@ export class RuleOptions {
 
   #show() {
     const shown = new Set(OF_FORMAT[this.#kind]);
-    const { proxy, steps, buyNow, hardEnd } = this.#ofFormat;
+    const { proxy, steps, onSteps, buyNow, hardEnd } = this.#ofFormat;
     if (!this.#hasEnd) shown.delete('soft');
     if (steps.value !== 'fixed') shown.delete('step');
     if (steps.value !== 'table') shown.delete('table');
+    if (steps.value === 'none' && !this.isLive) shown.delete('onSteps');
     if (this.#purpose === 'defaults') {
       for (const name of ['reserve', 'buyNow', 'hardEnd']) shown.delete(name);
     } else if (buyNow.value.trim() === '') shown.delete('policy');
@@ -275,6 +282,7 @@ export class RuleOptions {
     hardEnd.setHint(readLocalTime(hardEnd.value).note ?? '');
     const sentences = [this.isLive ? texts.selling.liveSummary : FORMATS[this.#format.value]];
     if (shown.has('proxy') && proxy.control.checked) sentences.push(texts.selling.hasMaximums);
+    if (shown.has('onSteps') && onSteps.control.checked) sentences.push(texts.selling.hasSteps);
     if (shown.has('softTimes')) sentences.push(texts.selling.hasExtension);
     setText(this.#summary, sentences.map((sentence) => `${sentence}.`).join(' '));
   }
@@ -337,6 +345,7 @@ export class RuleOptions {
   }
 
   #readIncrements(fields, steps) {
+    if (steps !== 'none' && this.#ofFormat.onSteps.control.checked) fields.bids_on_steps = true;
     if (steps === 'usual') {
       const usual = this.#isOfSale ? WHOLE_STEPS : 'ebay';
       fields.increments = decimalsOf(this.currency) === 0 ? STEPS_WITHOUT_DECIMALS : usual;
@@ -425,6 +434,7 @@ export function ruleValues(raw) {
     format: raw.format ?? 'english',
     currency: currency ?? '',
     proxy: raw.proxy === true,
+    bids_on_steps: raw.bids_on_steps === true,
     live: Boolean(raw.live),
     units: String(raw.units ?? ''),
     retractions: raw.retractions === true,

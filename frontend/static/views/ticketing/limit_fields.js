@@ -16,7 +16,6 @@ const PROPOSED_LIMIT = 1_000;
 export class LimitFields {
   /** @type {Limits} as the server has them */
   #saved = {};
-  #shown = '';
   #isNew = false;
   #amount = new AmountField(texts.ticketing.limit, { name: 'guest_limit' })
     .sentAs('guest_limit', 'card_limit');
@@ -51,7 +50,6 @@ export class LimitFields {
     this.#keep.control.checked = this.#hasTwoAmounts;
     setText(this.#keepWords,
       texts.ticketing.keepCardLimit({ amount: formatMoneyBriefly(ofCards ?? 0, currency) }));
-    this.#shown = this.#entries;
     this.#draw();
   }
 
@@ -80,7 +78,6 @@ export class LimitFields {
    * @returns {Limits | undefined}
    */
   read(currency) {
-    if (!this.#isNew && this.#entries === this.#shown) return {};
     const amount = readOptional(this.#amount, currency, true);
     if (amount === undefined) return undefined;
     const [byTicket, byCard] = [this.#tickets.control.checked, this.#cards.control.checked];
@@ -105,10 +102,5 @@ export class LimitFields {
   get #hasTwoAmounts() {
     const { guest_limit: ofGuests, card_limit: ofCards } = this.#saved;
     return Boolean(ofCards) && ofGuests !== undefined && ofGuests !== ofCards;
-  }
-
-  get #entries() {
-    return JSON.stringify(
-      [...this.root.querySelectorAll('input')].map(({ value, checked }) => [value, checked]));
   }
 }

@@ -1,5 +1,6 @@
 // The dialog for what all tickets of a sale share: the capacity, the question, and late payment.
 
+import { readSale } from '../../connection/reads.js';
 import { editSale } from '../../connection/staff_requests.js';
 import { formatWhole } from '../../format/locale.js';
 import { bytesOf } from '../../format/text.js';
@@ -8,8 +9,8 @@ import { SALE_SEATS, SEAT_CHOICE_BYTES, SEAT_CHOICES, SEAT_QUESTION_BYTES } from
 import { check, textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
-import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
+import { askToEdit } from '../frame/edit_dialog.js';
 
 /**
  * True if a guest who is not approved has no way to pay for a ticket.
@@ -33,31 +34,33 @@ export function payAtDoorBox(sale, isChecked) {
 /** @param {Api.Sale} sale */
 export function askForTicketSettings(sale) {
   const capacity = new Field(texts.ticketing.capacity,
-    textInput('capacity', { inputMode: 'numeric', value: String(sale.capacity ?? '') }),
-    texts.ticketing.capacityHint);
-  const question = new Field(texts.ticketing.question,
-    textInput('seat_question', { value: sale.seat_question?.text ?? '' }),
+    textInput('capacity', { inputMode: 'numeric' }), texts.ticketing.capacityHint);
+  const question = new Field(texts.ticketing.question, textInput('seat_question'),
     texts.ticketing.questionHint);
-  const choices = new Field(texts.ticketing.choices, element('textarea', {
-    name: 'choices', rows: 3, value: sale.seat_question?.choices?.join('\n') ?? '',
-  }), texts.ticketing.choicesHint).sentAs('seat_question.choices');
-  const atDoor = payAtDoorBox(sale, sale.pay_at_door === true);
-  const entries = () => ({
-    capacity: readCapacity(capacity), seat_question: readQuestion(question, choices),
-    pay_at_door: atDoor.control.checked,
-  });
-  const before = new Map(Object.entries(entries()));
-  return askAndSend({
+  const choices = new Field(texts.ticketing.choices,
+    element('textarea', { name: 'choices', rows: 3 }), texts.ticketing.choicesHint)
+    .sentAs('seat_question.choices');
+  const atDoor = payAtDoorBox(sale, false);
+  return askToEdit({
     title: texts.ticketing.settings, action: texts.account.save,
     content: [capacity.root, question.root, choices.root, atDoor.root],
-    // Only changed fields are sent, so that those that another desk has saved meanwhile stay.
-    read: () => {
-      const changes = Object.entries(entries())
-        .filter(([name, value]) => JSON.stringify(value) !== JSON.stringify(before.get(name)));
-      return changes.some(([, value]) => value === undefined) ? null : changes;
+    stored: sale,
+    reread: ({ id }) => readSale(id),
+    fill: (stored) => {
+      capacity.control.value = String(stored.capacity ?? '');
+      question.control.value = stored.seat_question?.text ?? '';
+      choices.control.value = stored.seat_question?.choices?.join('\n') ?? '';
+      atDoor.control.checked = stored.pay_at_door === true;
+    },
+    read: (edits) => {
+      const changes = edits.changedOf({
+        capacity: readCapacity(capacity), seat_question: readQuestion(question, choices),
+        pay_at_door: atDoor.control.checked,
+      }, { seat_question: [question, choices] });
+      return Object.values(changes).some((value) => value === undefined) ? null : changes;
     },
     send: async (changes, onRetry) => (
-      changes.length === 0 ? sale : editSale(sale.id, Object.fromEntries(changes), onRetry)),
+      Object.keys(changes).length === 0 ? sale : editSale(sale.id, changes, onRetry)),
   });
 }
 
