@@ -107,12 +107,13 @@ scenario('the history can be downloaded as CSV and as JSON', async (dashboard, g
 });
 
 scenario('an error of the history service is shown', async (dashboard) => {
+  const words = 'The server is temporarily unavailable. Try again in a moment.';
   await dashboard.page.route('**/api/history*', (route) => route.fulfill({
     status: 503, json: { error: 'history is catching up, try again' },
   }));
   await dashboard.go('#/history');
   await expectText(dashboard.stale,
-    /^Some data on this page could not be loaded\. history is catching up, try again\s+Try now$/);
+    new RegExp(`^Some data on this page could not be loaded. ${words}\\s+Try now$`));
   await dashboard.page.getByRole('button', { name: 'Download CSV' }).click();
-  await expectText(dashboard.page.locator('.export-status'), 'history is catching up, try again');
+  await expectText(dashboard.page.locator('.export-status'), words);
 });
