@@ -68,22 +68,23 @@ void FraudCheck::next_fault() {
     EventQueue& queue = world_.queue();
     const std::int64_t us = queue.between(World::second_us / 2, 6 * World::second_us);
     if (queue.now_us() + us >= World::healed_us) return;
-    const std::int64_t kind = queue.random(4);
-    const char* const faults[] = {"added participant restarts", "added participant is slow",
-                                  "added participant is silent",
-                                  "added participant's answers are lost"};
+    const std::int64_t kind = queue.random(5);
+    const char* const faults[] = {
+        "added participant restarts", "added participant is slow", "added participant is silent",
+        "added participant's answers are lost", "added participant cannot store decisions"};
     ++world_.statistics().faults[faults[kind]];
     world_.trace(std::string("FAULT ") + faults[kind]);
     if (kind == 0) listener_.reset();
     is_slow_ = kind == 1;
+    refuses_decisions_ = kind == 4;
     for (const char* coordinator : {"t1", "t2"}) {
         if (kind == 2) world_.network().cut(coordinator, machine_.name);
         if (kind == 3) world_.network().cut(machine_.name, coordinator);
     }
     world_.script().after(us, [this, kind] {
         if (kind == 0) listen();
-        if (kind >= 2) world_.network().heal();
-        is_slow_ = false;
+        if (kind == 2 || kind == 3) world_.network().heal();
+        is_slow_ = refuses_decisions_ = false;
         world_.script().after(world_.queue().between(World::second_us, 12 * World::second_us),
                               [this] { next_fault(); });
     });
@@ -103,6 +104,7 @@ void FraudCheck::vote(const JSONRequest& request, const Responder& respond) {
 
 template <bool commits>
 Response FraudCheck::learn(const JSONRequest& request) {
+    if (refuses_decisions_) return JSONResponse::unavailable("the disk is full");
     const auto id = request.object().at("transaction_id").get<std::string>();
     const std::string decision = commits ? "COMMIT" : "ABORT";
     Note& note = notes_[id];

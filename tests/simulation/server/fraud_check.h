@@ -51,6 +51,7 @@ class FraudCheck : public JSONRequestHandler {
     std::unique_ptr<Listener> listener_;
     std::map<std::string, Note> notes_;  // by transaction
     bool is_slow_ = false;
+    bool refuses_decisions_ = false;
 };
 
 // Makes the vote requests of a coordinator look like those of release 0.7, so that the auction

@@ -33,8 +33,10 @@ constexpr const char* known_bugs[] = {
     "abort_is_sent_once",         // nobody repeats an abort for an added participant
 };
 
-int explore() {
+// Explores the scenarios whose names contain the text.
+int explore(const std::string& text) {
     for (const auto& scenario : Scenario::all()) {
+        if (scenario.name.find(text) == std::string::npos) continue;
         const auto begin = std::chrono::steady_clock::now();
         const auto result = Explorer(scenario, max_states).run();
         if (result.broken) {
@@ -72,10 +74,13 @@ int find_known_bugs() {
 }  // namespace
 
 int main(int count, char** arguments) {
-    if (count == 1) return explore();
+    if (count == 1) return explore("");
+    if (count == 3 && std::string(arguments[1]) == "--only") return explore(arguments[2]);
     if (count == 2 && std::string(arguments[1]) == "--mutants") return find_known_bugs();
-    std::fprintf(stderr,
-                 "explore_two_phase             visits every state\n"
-                 "explore_two_phase --mutants   plants each known bug: all must be found\n");
+    std::fprintf(
+        stderr,
+        "explore_two_phase             visits every state\n"
+        "explore_two_phase --only TEXT the same for the scenarios with TEXT in their names\n"
+        "explore_two_phase --mutants   plants each known bug: all must be found\n");
     return 2;
 }

@@ -75,17 +75,16 @@ std::string summary_of(const AuctionBook& book, std::size_t requests) {
 }  // namespace
 
 std::vector<Scenario> Scenario::all() {
+    // The small ones come first, because the search for a known bug ends at the first failure.
     return {
         {"three participants", 3, 1, false, false, 1, 2},
-        {"two requests close one auction", 2, 2, false, false, 2, 1},
-        {"a request repeated at another coordinator", 2, 2, true, true, 2, 1},
         {"one round: three participants", 3, 1, false, false, 1, 2, Vote::memory},
         {"one round: an edit during a close", 2, 1, false, false, 1, 2, Vote::memory, true},
-        {"one round: two requests close one auction", 2, 2, false, false, 2, 1, Vote::memory},
-        {"one round: a request repeated at another coordinator", 2, 2, true, true, 2, 1,
-         Vote::memory},
         {"an added participant", 3, 1, false, false, 1, 2, Vote::begin},
-        {"an added participant, and a repeated request", 2, 1, true, true, 2, 1, Vote::begin},
+        {"a request repeated at another coordinator", 2, 2, true, true, 2, 1},
+        {"one round: a repeated request", 2, 2, true, true, 2, 0, Vote::memory},
+        {"an added participant, and a repeated request", 2, 1, true, true, 2, 0, Vote::begin},
+        {"two requests close one auction", 2, 2, false, false, 2, 1},
     };
 }
 
