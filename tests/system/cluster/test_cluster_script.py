@@ -16,7 +16,7 @@ from harness.compose_file import containers_of_compose
 from harness.gavel_process import (EXECUTABLE, PORT_VARIABLES, ROOT, SERVICES, clean_environment,
                                    free_port)
 from harness.http_client import HOST, call, url_of
-from harness.participant import FRAUD_CHECK
+from harness.participant import FRAUD_CHECK, port_of_fraud_check
 from harness.program import extended, main
 from harness.raft_cluster import DEFAULTS
 from harness.system_test import SystemTest
@@ -78,7 +78,8 @@ class ClusterScript(SystemTest):
         self.environment = {**clean_environment(), **DEFAULTS, "DATA_DIR": str(self.data),
                             **{name: str(port) for name, port in ports.items()}}
         if "_tour_" in self.id():
-            self.environment |= {"FRAUD_CHECK_PORT": str(free_port()), "FRAUD_CHECK_BIN": FRAUD_CHECK}
+            self.environment |= {"FRAUD_CHECK_PORT": str(port_of_fraud_check()),
+                                 "FRAUD_CHECK_BIN": FRAUD_CHECK}
         with open(self.output, "wb") as output:
             self.script = subprocess.Popen(
                 ["bash", "-c", SCRIPT, "run", Path(EXECUTABLE).parent,

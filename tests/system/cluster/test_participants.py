@@ -10,8 +10,9 @@ import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
-from harness.gavel_process import CLUSTER_TOKEN, OPERATOR, Platform, die_with_the_test, free_port
-from harness.participant import COMMIT, FRAUD_CHECK, Participant, add_participant
+from harness.gavel_process import CLUSTER_TOKEN, OPERATOR, Platform, die_with_the_test
+from harness.participant import (COMMIT, FRAUD_CHECK, Participant, add_participant,
+                                 port_of_fraud_check)
 from harness.program import extended, main
 from harness.raft_test import RaftTest
 from harness.waiting import limit_s, wait_for
@@ -150,7 +151,7 @@ class Votes(ParticipantTest):
         wait_for(lambda: create_directly() == 201, 10, "the auction service takes creates again")
 
     def test_the_example_vetoes_ivory(self) -> None:
-        port = free_port()
+        port = port_of_fraud_check()
         example = subprocess.Popen([FRAUD_CHECK], env={"PORT": str(port), "TOKEN": "hush"},
                                    stdout=subprocess.DEVNULL, preexec_fn=die_with_the_test)
         self.addCleanup(example.wait)
@@ -168,8 +169,8 @@ class Votes(ParticipantTest):
         gavel = self.platform(coordinators=1)
         pem = gavel.folder / "participant.pem"
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-keyout", pem,
-                        "-out", pem, "-subj", "/CN=fraud", "-addext", "subjectAltName=IP:127.0.0.1"],
-                       capture_output=True, check=True)
+                        "-out", pem, "-subj", "/CN=fraud",
+                        "-addext", "subjectAltName=IP:127.0.0.1"], capture_output=True, check=True)
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(pem)
         fraud = Participant(tls)
@@ -189,7 +190,8 @@ class Faults(ParticipantTest):
         released = self.hold_votes(fraud)
         coordinator = gavel.processes["coordinator_1"]
         with ThreadPoolExecutor() as pool:
-            answer = pool.submit(gavel.call, "POST", "/api/auctions", LAMP, {"Idempotency-Key": "k"})
+            answer = pool.submit(gavel.call, "POST", "/api/auctions", LAMP,
+                                 {"Idempotency-Key": "k"})
             first = wait_for(fraud.votes, 10, "it is asked")[0]["id"]
             coordinator.kill()
             cluster.wait_leader().kill()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import socket
 import ssl
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -13,6 +14,15 @@ from .gavel_process import ROOT, Platform
 
 FRAUD_CHECK = os.environ.get("FRAUD_CHECK_BIN") or str(ROOT / "build/release/services/fraud_check")
 COMMIT = {"vote": "commit"}
+_held: list[socket.socket] = []
+
+
+def port_of_fraud_check() -> int:
+    """Like free_port(), for cpp-httplib, which sets SO_REUSEPORT instead of SO_REUSEADDR."""
+    _held.append(socket.socket())
+    _held[-1].setsockopt(socket.SOL_SOCKET, socket.SO_REUSEPORT, 1)
+    _held[-1].bind(("127.0.0.1", 0))
+    return _held[-1].getsockname()[1]
 
 
 class Participant:

@@ -56,5 +56,7 @@ int main() {
             response.set_content(body.dump(), "application/json");
         });
     const int port = std::stoi(setting("PORT", "9200"));
-    return server.listen(setting("BIND_ADDRESS", "127.0.0.1"), port) ? 0 : 1;
+    if (server.listen(setting("BIND_ADDRESS", "127.0.0.1"), port)) return 0;
+    spdlog::error("cannot listen on port {}", port);
+    return 1;
 }
