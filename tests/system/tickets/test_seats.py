@@ -117,7 +117,7 @@ class Seats(GalaTest):
     def test_a_sign_between_the_parts_of_a_name_counts_as_a_blank(self) -> None:
         self.ask("PATCH", "/accounts/2", {"name": "Marie Luce Roy"})
         self.change({"id": "1-2", "name": "Jean-Paul Dea"})
-        typed = ("marie-luce", "m.roy", "marie%E2%80%93luce", "jean%20paul", "jean-paul", "-")
+        typed = ("marie-luce", "m.roy", "marie–luce", "jean paul", "jean-paul", "-")
         self.assertEqual([self.found(text) for text in typed], [[2], [2], [2], [1], [1], []])
         guests = self.ask("GET", f"/sales/{self.gala}/guests?q=marie-luce")["guests"]
         self.assertEqual([guest["account"] for guest in guests], [2])
