@@ -121,7 +121,7 @@ constexpr struct {
     {"promotes_in_order", 42},
     {"runs_on_removed", 31},
     {"refuses_new_leaders", 5},
-    {"uncalled_leader_stays", 1},
+    {"uncalled_leader_stays", 4},
     {"restores_share_generation", 1},
     {"waiting_lots_end", 1},
     {"receipts_ignore_restores", 1},
