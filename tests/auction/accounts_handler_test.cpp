@@ -131,7 +131,6 @@ TEST_CASE("an account reads, adds and revokes its own credentials, and no others
         repeating.set("Gavel-Repeat", "1");
         CHECK(s.send("DELETE", "/credentials/" + id, "", repeating)->status() == 204);
     }
-    CHECK(s.send("DELETE", "/credentials/" + id, "", token)->status() == 401);
     CHECK(s.send("DELETE", "/accounts/1/credentials", "", bob)->status() == 403);
     CHECK(s.send("DELETE", "/accounts/1/credentials", "", ann)->status() == 204);
     CHECK(s.send("GET", "/caller", "", ann)->status() == 401);

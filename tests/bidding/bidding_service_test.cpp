@@ -170,7 +170,8 @@ TEST_CASE("a repeated bid with a write number is never refused here") {
     CHECK(bidding.auctions.requests().empty());
     ask(bidding.service, "POST", "/auctions/1/bid", hopeless, repeat);
     REQUIRE(bidding.auctions.requests().size() == 1);
-    CHECK(bidding.auctions.last().headers.size() == 1);
+    CHECK(bidding.auctions.last().headers.size() == 2);
+    CHECK(bidding.auctions.last().headers.find("Gavel-Repeat") == "1");
 }
 
 TEST_CASE("no bid is refused while the feed is not connected") {

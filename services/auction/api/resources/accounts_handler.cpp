@@ -672,14 +672,12 @@ class AccountsHandler : public JSONRequestHandler {
     }
 
     void revoke_credential(const JSONRequest& request, const Responder& respond) {
+        check(request);
         const auto id = request.path_parameter("id");
         const auto number = parse_number<CredentialId>(id, 16);
         const Credential* const credential = number ? accounts().find_credential(*number) : nullptr;
-        // The first request may have revoked it, even if it is the caller's own.
-        const bool is_done = credential == nullptr && request.header(repeat_header);
-        const auto& own = request.caller().credential;
-        if (!is_done || !own || id_of(*own) != number) check(request);
-        if (is_done) {
+        // The first request may have revoked it.
+        if (credential == nullptr && request.header(repeat_header)) {
             Response done = no_content();
             done.may_be_outdated = true;  // a newer leader may have the credential
             return respond(std::move(done));
