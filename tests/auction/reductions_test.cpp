@@ -96,7 +96,7 @@ TEST_CASE("reductions: a discount on a lot has its rate, shrinks with its price 
 TEST_CASE("reductions: one refund returns the price of a lot, and then its premium") {
     GalaBook g(format_version, 0, house_fees());
     const AuctionId lot = g.sell_lot(500, 0);
-    g.done(g.payment(620));
+    g.done(g.payment(700));
     ReducedLine line{ReducedLine::Of::hammer, lot};
     CHECK(g.code(g.refund(620, line)) == OutcomeCode::above_line);
     line.reaches_premium = true;
@@ -105,7 +105,7 @@ TEST_CASE("reductions: one refund returns the price of a lot, and then its premi
     CHECK(g.pounds(position_of(g.sale_at(g.id), g.party()).tax()) == 10);
     g.done(g.refund(60, line));
     CHECK(g.pounds(position_of(g.sale_at(g.id), g.party()).total()) == 0);
-    CHECK(g.balance() == 0);
+    CHECK(g.balance() == -80);
     check_snapshot(g.book);
 }
 

@@ -454,7 +454,7 @@ scenario('a slip that gets another guest’s name has a note', async (room, { ac
 });
 
 scenario('a missing tax number matters only with tax', async (room, { checkout }) => {
-  await room.operator.request('PUT', '/api/house', { name: 'Hill School', currency: 'EUR' });
+  await room.operator.request('PUT', '/api/house', { address: null, tax_number: null });
   const ann = await debtor(room, 'Ann', '71', 60);
   const desk = await atCheckout(room);
   const expectOnlyAddressLacks = async (part) => {

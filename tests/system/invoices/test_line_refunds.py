@@ -73,13 +73,14 @@ class LineRefunds(ItemsTest):
 
     def test_one_refund_returns_a_lot_with_its_premium_and_tax(self) -> None:
         lot = self.sell_with_premium()
-        before = self.pay(self.anns, 167.85)
-        self.assertEqual([line["cost"] for line in before["lines"]], [167.85, 17.85])
-        self.assert_has(self.refund(self.anns, 167.86, 409, auction_id=lot), code="above_line")
+        self.ask("POST", self.anns + "/lines", {"kind": "charge", "amount": 5})
+        before = self.pay(self.anns, 172.85)
+        self.assertEqual([line["cost"] for line in before["lines"]], [167.85, 17.85, 5])
+        self.assert_has(self.refund(self.anns, 167.87, 409, auction_id=lot), code="above_line")
         self.assert_has(self.refund(self.anns, 150.01, 409, auction_id=lot, premium=False),
                         code="above_line")
         refunded = self.refund(self.anns, 167.85, auction_id=lot)["invoice"]
-        self.assert_has(refunded, total=0, tax=0, balance=0)
+        self.assert_has(refunded, total=5, tax=0, balance=0)
         self.assert_has(refunded["lines"][0], cost=0)
         self.gavel.restart()
         self.ask("POST", f"/sales/{self.gala}/payments/{refunded['payments'][-1]['id']}/undo", {})

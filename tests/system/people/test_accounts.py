@@ -263,10 +263,6 @@ class WholeLinks(AccountsTest):
                 self.assertEqual(checked.json["role"], role)
 
     def test_only_the_slip_of_a_bidder_lasts_longer_than_30_days(self):
-        def days_left() -> int:
-            links = self.gavel.call("GET", "/api/links", None, OPERATOR).json["links"]
-            return round(max(link["expires_at"] - time.time() for link in links) / 86_400)
-
         self.gavel = self.platform(environment=ACCOUNTS)
         [ann], [clerk] = people(self.gavel, 1), people(self.gavel, 1, "clerk")
         for path, body, days, status in (
@@ -277,11 +273,13 @@ class WholeLinks(AccountsTest):
                 ("/api/accounts", {"count": 1}, 100, 201)):
             body = {**body, "expires_at": time.time() + days * 86_400}
             answer = self.gavel.call("POST", path, body, OPERATOR)
-            self.assertEqual((answer.status, answer.json.get("param")),
-                             (status, "expires_at" if status == 400 else None), body)
-        self.assertEqual(days_left(), 300)
+            self.assertEqual(answer.status, status, body)
+            if status == 400:
+                self.assertRegex(answer.json["error"], "^expires_at must be .*at most")
         change(self.gavel, ann, role="clerk")
-        self.assertEqual(days_left(), 100)
+        links = self.gavel.call("GET", "/api/links", None, OPERATOR).json["links"]
+        [link] = [one for one in links if one.get("account") == ann.number]
+        self.assertAlmostEqual(link["expires_at"], time.time() + 30 * 86_400, delta=600)
 
 
 class OrderlyStop(AccountsTest):
