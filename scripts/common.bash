@@ -27,7 +27,8 @@ test_packages=("${build_packages[@]}" "${packaging_packages[@]}" doctest-dev
     openssh-sftp-server  # an off-site copy at an sftp: address
     ip:iproute2 mount:mount jq:jq python3-jsonschema python3-aiosmtpd curl:curl
     systemctl:systemd libfaketime openssl:openssl python3-icalendar zbarimg:zbar-tools)
-browser_packages=(node:nodejs npm:npm chromium-headless-shell:chromium-headless-shell)
+browser_packages=(node:nodejs npm:npm chromium-headless-shell:chromium-headless-shell
+    pdftotext:poppler-utils)
 # For the campaign "browsers". WebKit has no headless mode, so it needs an X server.
 other_browser_packages=(WebKitWebDriver:webkit2gtk-driver firefox-esr:firefox-esr Xvfb:xvfb)
 clang_packages=("clang-$clang_version" "libclang-rt-$clang_version-dev")

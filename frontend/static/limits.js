@@ -312,10 +312,12 @@ export const SALE_NAME_BYTES = 200;
 export const SALE_TERMS_BYTES = 20_000;
 export const SALE_NAME_SHOWN = 80;
 export const SALE_INTERVAL_MAX_SECONDS = 3_600;
-// How long the server knows an idempotency key, and how long a card works.
+// How long the server knows an idempotency key.
 export const KEYS_VALID_SECONDS = 86_400;
+// How long a sign-in slip works after its sale, and the most that it can work in all.
 export const CARD_DAYS = 30;
-// Only a recovery code works for longer.
+export const CARD_MAX_DAYS = 366;
+// Of an operator's links, only a recovery code works for longer.
 export const LINK_MAX_SECONDS = 31 * 86_400;
 // The sign-in form waits this long to learn whether its link still works.
 export const LINK_CHECK_MS = 3_000;

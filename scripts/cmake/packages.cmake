@@ -96,6 +96,7 @@ if(GAVEL_TESTS)
     gavel_tests_need(npm ${with_node} PROGRAM NPM_PROGRAM npm NO_CACHE)
     gavel_tests_need(chromium-headless-shell "^browser_"
       PROGRAM CHROMIUM chromium-headless-shell chromium chromium-browser google-chrome)
+    gavel_tests_need(poppler-utils "^browser_printed_pages$" PROGRAM PDFTOTEXT_PROGRAM pdftotext)
   endblock()
 endif()
 

@@ -192,7 +192,8 @@ export function saleOfLimit(sale) {
 }
 
 /**
- * @param {{limit: number | null, role?: string, sale_id?: string | null}} fields
+ * @param {{limit: number | null, role?: string, sale_id?: string | null, expires_at?: number}}
+ *   fields
  * @param {OnRetry} onRetry
  */
 export async function createAccount(fields, onRetry) {

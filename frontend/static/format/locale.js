@@ -144,6 +144,7 @@ const dateFormat = (options) => lazily((to) => new Intl.DateTimeFormat(to, optio
 const timeOfDay = dateFormat({ timeStyle: 'medium' });
 const shortTime = dateFormat({ timeStyle: 'short' });
 const fullTime = dateFormat({ dateStyle: 'medium', timeStyle: 'medium' });
+const fullMinute = dateFormat({ dateStyle: 'medium', timeStyle: 'short' });
 const dayAndTime = dateFormat({
   month: 'short', day: 'numeric', hour: 'numeric', minute: '2-digit',
 });
@@ -173,6 +174,11 @@ export function formatMinute(unixSeconds) {
 export function formatFullTime(unixSeconds) {
   const date = dateOf(unixSeconds);
   return date === null ? '' : fullTime().format(date);
+}
+
+export function formatFullMinute(unixSeconds) {
+  const date = dateOf(unixSeconds);
+  return date === null ? '' : fullMinute().format(date);
 }
 
 const dayIn = lazily((to, timeZone) => {

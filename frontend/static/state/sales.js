@@ -1,7 +1,9 @@
 // The sales of the house, and the one that the page shows. The stream has no events for sales, so
 // they are read again when their lots change state.
 
-import { REFRESH_RETRY_MS, RESTORE_POLL_MS, SALES_DELAY_MS } from '../limits.js';
+import {
+  REFRESH_RETRY_MS, RESTORE_POLL_MS, SALES_DELAY_MS, USUAL_EVENT_SECONDS,
+} from '../limits.js';
 import { hasBids } from './auction.js';
 import { pauseAllLots } from './rules.js';
 
@@ -236,18 +238,33 @@ export function isForCharity(sale, house) {
 }
 
 /**
+ * The sale that takes place next, or else the newest. An event counts until it is over, and a sale
+ * in preview without an event by the times of its bidding.
+ * @param {Sale[]} sales in one state, oldest first
+ */
+function nextOf(sales) {
+  const now = Date.now() / 1_000;
+  const coming = sales.filter(({ state }) => state !== 'CLOSED').flatMap((sale) => {
+    const time = sale.starts_at ? sale.ends_at ?? sale.starts_at + USUAL_EVENT_SECONDS
+      : sale.state === 'PREVIEW' && (sale.opens_at ?? sale.closes_at);
+    return time && time > now ? [{ sale, time }] : [];
+  });
+  return coming.reverse().sort((a, b) => a.time - b.time)[0]?.sale ?? sales.at(-1);
+}
+
+/**
  * The sale that a page shows unless the user chooses another. It is a rehearsal only if the house
  * has no real sale. Guests see a listed sale: the newest that is open or paused, else the next in
  * preview, else the newest closed one.
  * @param {Sale[]} all oldest first
- * @param {string[]} [states] for a page of the staff, which gets the newest sale in the first of
- *   these states that any sale has
+ * @param {string[]} [states] for a page of the staff, which gets a sale in the first of these
+ *   states that any sale has; see nextOf()
  */
 export function defaultSale(all, states) {
   const real = all.filter((sale) => !sale.rehearsal);
   const sales = real.length > 0 ? real : all;
   if (states !== undefined) {
-    return states.map((wanted) => sales.findLast(({ state }) => state === wanted))
+    return states.map((wanted) => nextOf(sales.filter(({ state }) => state === wanted)))
       .find(Boolean) ?? null;
   }
   const listed = sales.filter((sale) => sale.listed);

@@ -125,8 +125,10 @@ declare module '*/writes.js' {
     answer: WithLot & { results?: { response?: WithLot }[] };
   };
   function onWritten(listener: (written: Written) => Promise<void>): void;
-  function changeAuction(auctionId: string, action: 'close' | 'cancel' | 'retract' | 'offer',
-    fields: Api.Bidder & { price?: number }, onRetry: () => void): Promise<Api.OneAuction>;
+  function changeAuction(auctionId: string,
+    action: 'close' | 'cancel' | 'retract' | 'offer' | 'offer/accept' | 'offer/decline',
+    fields: Api.Bidder & { price?: number, amount?: number },
+    onRetry: () => void): Promise<Api.OneAuction>;
   function auctionPath(auctionId: string): string;
   function salePath(saleId: string): string;
   function partyKey(party: string | number): string;

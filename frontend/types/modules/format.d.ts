@@ -41,6 +41,7 @@ declare module '*/locale.js' {
   function formatEventTime(unixSeconds: number, timeZone: string | undefined): string;
   function formatDuration(wholeSeconds: number): string;
   function formatRelative(seconds: number): string;
+  function formatFullMinute(unixSeconds: number): string;
   function formatFullTime(unixSeconds: number): string;
   function formatTime(unixSeconds: number): string;
   function formatMilliseconds(milliseconds: number): string;

@@ -103,7 +103,8 @@ declare module '*/account_fields.js' {
 }
 
 declare module '*/cards_page.js' {
-  type GuestCard = Api.Card & Pick<Api.AccountChange, 'name' | 'limit'>;
+  type GuestCard = Api.Card & Pick<Api.AccountChange, 'name' | 'limit'>
+    & { expires_at?: number };
   class CardsPage {}
   function cardsOf(accounts: GuestCard[], model: Model, sale: Api.Sale | null): HTMLElement;
 }

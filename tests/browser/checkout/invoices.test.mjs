@@ -339,7 +339,7 @@ scenario('a credit note, refund and payout leave a report without open balances'
   await expectText(shown(page.locator('.report-summary')),
     '1 bill is not paid. 1 buyer has a credit. 1 consignor is not paid. '
     + 'Invoices not issued yet: 2.');
-  assert.match(await csv(), new RegExp(`,-41\\.33,{6}\r\n'=Bob Lee #${bob.number},91,{6}\r\n`));
+  assert.match(await csv(), new RegExp(`,-41\\.33,{7}\r\n'=Bob Lee #${bob.number},91,{7}\r\n`));
   await dashboard.inspect('report');
 
   await follow('Checkout');
@@ -381,7 +381,7 @@ scenario('a credit note, refund and payout leave a report without open balances'
 
   await follow('Report');
   await expectText(shown(page.locator('.report-summary')), 'No open balances.');
-  assert.match(await csv(), /\r\n20%,384\.5,76\.9,{5}\r\n.*\r\nCash,141,51\.33,0,89\.67,,,\r\n/s);
+  assert.match(await csv(), /\r\n20%,384\.5,76\.9,{6}\r\n.*\r\nCash,141,51\.33,0,89\.67,{4}\r\n/s);
   await press(page, 'Print');
   await expectPrinted(dashboard,
     /Report Lots .* The house keeps €509\.50 .* No open balances\. .* By method and clerk/);
@@ -397,7 +397,7 @@ scenario('a German spreadsheet gets its numbers, and an auditor the report', asy
   const auditor = await operator.invite('Ada', null, 'auditor');
   await signInAs(dashboard, auditor, 'Ada', '#/operators/report');
   const { text } = await dashboard.downloadFromMenu('Bericht (CSV)');
-  assert.match(text, /^\ufeffAuktion;Spring;{6}\r\n.*\r\nBar;141;51,33;0;89,67;;;\r\n/s);
+  assert.match(text, /^\ufeffAuktion;Spring;{7}\r\n.*\r\nBar;141;51,33;0;89,67;{4}\r\n/s);
 }, { live: false, contextOptions: { locale: 'de-DE', viewport: PHONE } });
 
 scenario('a sale without fees has no word about them', async (dashboard) => {

@@ -46,7 +46,7 @@ for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
 
     await cleo.press(texts.checkout.addLine);
     await cleo.part('[name="kind"]').selectOption('discount');
-    await cleo.fill({ amount: '80' });
+    await cleo.fill({ amount: '82.10' });
     await cleo.confirm(texts.account.save);
     const { invoice } = await room.api('GET', path);
     assert.deepEqual(invoice.taxes,

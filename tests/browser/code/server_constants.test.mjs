@@ -148,6 +148,7 @@ test('the limits of entries are those of the server', () => {
   assert.equal(limits.SOFT_CLOSE_MAX_MINUTES * 60, serverLimit('max_soft_close_seconds'));
   assert.equal(limits.AMOUNT_MAX * 10 ** limits.AMOUNT_DECIMALS, serverLimit('max_money_units'));
   assert.equal(limits.CARD_DAYS * 86_400, serverLimit('max_link_seconds'));
+  assert.equal(limits.CARD_MAX_DAYS * 86_400, serverLimit('max_token_seconds'));
 });
 
 test('the requests of the page stay within the limits of the server', () => {

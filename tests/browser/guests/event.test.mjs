@@ -201,6 +201,27 @@ test('the projector follows the level, but a called lot comes first', async (t) 
   assert.deepEqual(room.problems, []);
 });
 
+test('the close ends an appeal that the projector follows, also after a reload', async (t) => {
+  const room = await openGala(t);
+  await room.api('POST', 'open', {});
+  const wall = await withProjector(room);
+  const cleo = await room.visit('Cleo', 'clerk', room.staffPage('orders'));
+  const box = cleo.page.getByLabel(/The projector follows/);
+  await box.check();
+  await cleo.page.reload();
+  await box.and(cleo.part(':checked')).waitFor();
+  await wall.shows('.screen', 'A new library', 'Give by phone');
+  await cleo.untilIdle();
+  await room.api('POST', 'close', {});
+  await wall.shows('.screen-message', 'Thank you');
+  await cleo.page.reload();
+  await cleo.part('[name="bidder"]').waitFor();
+  await box.waitFor({ state: 'hidden' });
+  const { sale } = await room.operator.request('GET', `/api/sales/${room.sale.id}`);
+  assert.deepEqual(sale.screen, { show: 'auto' });
+  assert.deepEqual(room.problems, []);
+});
+
 test('at the end the projector thanks the room, and the bill stays in sight', async (t) => {
   const room = await openGala(t);
   const { operator } = room;

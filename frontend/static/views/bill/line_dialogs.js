@@ -38,9 +38,9 @@ export function askForLine(paper, path, hasTax, discounted) {
     amount.root.hidden = isDiscount && reduced.namesFreeTicket;
     rate.root.hidden = isDiscount && reduced.namesLine;
     rate.setHint(isDiscount ? texts.checkout.dividedHint : '');
-    amount.setHint(isDiscount ? reduced.taxHint : '');
+    amount.setHint(isDiscount ? reduced.taxHint(rate.value.trim() !== '') : '');
   };
-  for (const { root } of [kind, reduced]) root.addEventListener('input', show);
+  for (const { root } of [kind, reduced, rate]) root.addEventListener('input', show);
   show();
   kind.root.hidden = reduced.namesFreeTicket;
   const ofBuyer = reduced.namesFreeTicket ? texts.ticketing.takeBack : texts.checkout.addLine;

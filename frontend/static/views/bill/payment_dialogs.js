@@ -62,7 +62,10 @@ class ReductionFields {
    * @returns {Omit<Payment, 'amount' | 'method'> | null}
    */
   read(amount) {
-    if (this.#line.namesLine) return this.#line.read();
+    if (this.#line.namesLine) {
+      const line = this.#line.read();
+      return line && this.#line.fits(amount) ? line : null;
+    }
     const { value } = this.#reduces;
     const isUnclear = value === '' && amount > creditOf(this.#paper);
     if (!this.#reduces.showProblem(isUnclear ? texts.checkout.reducesWanted : null)) return null;
@@ -219,15 +222,23 @@ export function askToUndo(paper, entry) {
 }
 
 /**
+ * True if the house owes the balance.
+ * @param {Paper} paper
+ */
+export function paysOut({ balance, payouts }) {
+  return payouts ? balance > 0 : balance < 0;
+}
+
+/**
  * The words of the button that settles the balance, or a part of it.
  * @param {Paper} paper
  * @param {number} sum without a sign; 0 if it cannot be read
  * @param {string} method
  */
-export function actionWords({ balance, currency, payouts }, sum, method) {
-  const amount = moneyOf(sum, currency);
+export function actionWords(paper, sum, method) {
+  const amount = moneyOf(sum, paper.currency);
   if (sum === 0) return texts.checkout.record;
-  if ((balance > 0) !== (payouts === undefined)) return texts.checkout.payOut({ amount, method });
+  if (paysOut(paper)) return texts.checkout.payOut({ amount, method });
   return method === 'cash' ? texts.checkout.take({ amount })
     : texts.checkout.recordAs({ amount, method });
 }

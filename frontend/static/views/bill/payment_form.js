@@ -7,7 +7,7 @@ import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/staff_texts.js';
 import { MethodChoice, methodOfReturn } from './method_choice.js';
-import { actionWords } from './payment_dialogs.js';
+import { actionWords, paysOut } from './payment_dialogs.js';
 
 /** @typedef {{method: import('./method_choice.js').Method, received_on?: string}} Way */
 /** @typedef {Way & {amount: number, action: string}} Entry action: the words of the button */
@@ -55,10 +55,21 @@ export class PaymentForm {
     event.preventDefault();
     if (repeat) return; // the Enter that opened the bill may still be held down
     const pressed = target instanceof HTMLButtonElement ? target : this.submit;
-    if (pressed !== this.submit || this.#way.method !== 'saved_card') return pressed.click();
-    // Clerks settle bills with Enter, and pressing it once too often must not charge a card.
-    setText(this.#method.problem, texts.charging.notByEnter);
+    const refusal = pressed === this.submit ? this.#refusalOfEnter : '';
+    if (refusal === '') return pressed.click();
+    setText(this.#method.problem, refusal);
     this.submit.focus();
+  }
+
+  /**
+   * Clerks settle bills with Enter, and pressing it once too often must neither charge a card nor
+   * pay out money. Whoever has opened the field for the amount has decided already.
+   */
+  get #refusalOfEnter() {
+    if (this.#way.method === 'saved_card') return texts.charging.notByEnter;
+    const isProposed = this.amount.root.hidden && !this.isOutdated;
+    return isProposed && this.state && paysOut(this.state.paper)
+      ? texts.checkout.noPayoutByEnter : '';
   }
 
   /** The next bill inherits nothing. */

@@ -6,7 +6,7 @@ import { textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/staff_texts.js';
-import { lineWords } from '../settlement/bill_tables.js';
+import { lineWords, moneyOf } from '../settlement/bill_tables.js';
 import { ReturnedSeats } from '../ticketing/returned_seats.js';
 
 /**
@@ -45,8 +45,11 @@ export function unitsLeft(lines, line) {
 
 export class ReducedLineFields {
   #all;
+  #amount;
+  #currency;
   #lines;
   #choice;
+  #proposed = ''; // the last amount that the user has not typed
   #seats = new ReturnedSeats();
   #stayValid = element('p', { className: 'field-warning', hidden: true },
     texts.ticketing.stayValid);
@@ -55,7 +58,7 @@ export class ReducedLineFields {
 
   /**
    * Fills in the amount of the returned units: with tax for a refund, and for a discount only if
-   * the line's price includes tax.
+   * the line's price includes tax. For the refund of any other line, it proposes the whole cost.
    * @param {Paper} paper
    * @param {import('../../parts/amount_field.js').AmountField} amount
    * @param {boolean} withTax
@@ -63,6 +66,8 @@ export class ReducedLineFields {
   constructor(paper, amount, withTax) {
     const { lines, currency } = paper;
     this.#all = lines;
+    this.#amount = amount;
+    this.#currency = currency;
     // A free ticket has nothing to refund.
     this.#lines = lines.filter((line) => line.kind !== 'discount' && !(withTax && isFree(line)));
     this.#choice = new Field(texts.checkout.reducedLine, element('select', { name: 'reduced' },
@@ -80,7 +85,10 @@ export class ReducedLineFields {
       this.#quantity.control.value = line && withTax && this.#seats.hasSeats
         ? this.#unitsFor(line, amount.peek({ currency }), currency) : '';
     };
-    this.#choice.control.addEventListener('input', proposeUnits);
+    this.#choice.control.addEventListener('input', () => {
+      if (withTax) this.#proposeCost(paper.paid);
+      proposeUnits();
+    });
     this.#seats.root.addEventListener('input', () => {
       if (this.#seats.units > 0) this.#quantity.control.value = String(this.#seats.units);
       this.#quantity.clear();
@@ -112,12 +120,50 @@ export class ReducedLineFields {
     this.#seats.show(line);
   }
 
-  /** Says whether the amount includes tax. It is empty unless a price on the bill does. */
-  get taxHint() {
-    const isGross = (/** @type {Api.InvoiceLine} */ line) => line.amount_with_tax !== undefined;
-    if (!this.#lines.some(isGross)) return '';
-    const line = this.#lines.length === 1 ? this.#lines[0] : this.#line;
-    return line && isGross(line) ? texts.checkout.grossHint : texts.checkout.netHint;
+  /**
+   * An amount that the user has typed stays.
+   * @param {number} paid
+   */
+  #proposeCost(paid) {
+    const { cost, kind } = this.#line ?? {};
+    const amount = this.#amount;
+    const most = cost === undefined || kind === 'item' ? 0 : Math.min(cost, paid);
+    if (amount.value === '' || amount.value === this.#proposed) {
+      this.#proposed = most > 0 ? formatForField(most, this.#currency) : '';
+      amount.control.value = this.#proposed;
+    }
+    amount.clear();
+    amount.setHint(cost === undefined ? '' : this.#costWords(cost));
+  }
+
+  /** @param {number} cost of the chosen line */
+  #costWords(cost) {
+    const { kind, auction_id: lot } = this.#line ?? {};
+    const hasPremium = kind === 'hammer'
+      && this.#all.some((one) => one.kind === 'premium' && one.auction_id === lot);
+    return (hasPremium ? texts.checkout.costWithPremium : texts.checkout.costOfLine)(
+      { amount: moneyOf(cost, this.#currency) });
+  }
+
+  /**
+   * Returns false after showing that a refund exceeds the cost of its line.
+   * @param {number} refund
+   */
+  fits(refund) {
+    const { cost = Infinity } = this.#line ?? {};
+    return this.#amount.showProblem(refund > cost
+      ? texts.checkout.refundAtMost({ amount: moneyOf(cost, this.#currency) }) : null);
+  }
+
+  /**
+   * Says whether the amount of a discount includes tax. It is empty if that makes no difference.
+   * @param {boolean} hasRate the user has entered a tax rate
+   */
+  taxHint(hasRate) {
+    const line = this.#line;
+    if (line?.amount_with_tax !== undefined) return texts.checkout.grossHint;
+    if (line ? line.tax_percent > 0 : hasRate) return texts.checkout.netHint;
+    return !line && this.#lines.some((one) => one.tax_percent > 0) ? texts.checkout.totalHint : '';
   }
 
   get namesLine() { return this.#line !== undefined; }
@@ -152,7 +198,7 @@ export class ReducedLineFields {
     const line = this.#line;
     if (line === undefined) return {};
     if (line.id === undefined) {
-      return { auction_id: line.auction_id, premium: line.kind === 'premium' };
+      return { auction_id: line.auction_id, premium: line.kind === 'premium' || undefined };
     }
     const text = line.kind === 'item' ? this.#quantity.value.trim() : '';
     const left = unitsLeft(this.#all, line);

@@ -10,7 +10,7 @@ import { confirm } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
 import { moneyOf, partyWords } from '../settlement/bill_tables.js';
-import { paymentWords } from './payment_dialogs.js';
+import { paymentWords, paysOut } from './payment_dialogs.js';
 import { askForSecondBill } from './second_bill.js';
 import { amountLess, askAboutAmount } from './unusual_amount.js';
 
@@ -123,8 +123,7 @@ async function choose(panel, { paper, path }, { amount, action }) {
  * @param {string} action
  */
 async function isMeant(paper, doubts, action) {
-  const paysOut = paper.payouts ? paper.balance > 0 : paper.balance < 0;
-  return !paysOut || doubts.length === 0 || confirm({
+  return !paysOut(paper) || doubts.length === 0 || confirm({
     title: `${action}?`, action,
     body: element('div', { className: 'question data' },
       ...[partyWords(paper), ...doubts].map((words) => element('p', {}, words))),

@@ -2,6 +2,7 @@
 // marks the lots as collected, and issues and prints the invoice. If the guest has a saved card,
 // the form proposes to charge that instead.
 
+import { readList } from '../../connection/lists.js';
 import { changePaper, markLots } from '../../connection/staff_requests.js';
 import { opened } from '../../parts/confirmation.js';
 import { button, check } from '../../parts/controls.js';
@@ -24,6 +25,7 @@ import { PartyPage } from './party_page.js';
 import {
   askForCardRefund, askForDeposit, askForRefund, refundablePayments, undecidedRefundNote,
 } from '../bill/payment_dialogs.js';
+import { billLines, saveLines } from './csv_files.js';
 import { OfferList } from './offers.js';
 import { OpenBills } from './open_bills.js';
 
@@ -47,7 +49,7 @@ export class BuyersPage extends PartyPage {
   #offers;
   /** @type {Api.Invoice[]} without their lines */
   #invoices = [];
-  #csv = element('a', { className: 'button', download: 'settlement.csv' }, texts.settlement.csv);
+  #csv = element('a', { className: 'button', download: 'settlement.csv' }, texts.checkout.lotsCsv);
   #labels = button('', () => printLabels(this.#invoices.filter(isReadyToSend), this.#model.house));
 
   /** @param {Model} model */
@@ -85,7 +87,8 @@ export class BuyersPage extends PartyPage {
             await markLots(waitingLots(invoice), { bidder: invoice.bidder, collected: true },
               onRetry);
           }
-          if (!prints.control.checked) continue;
+          // The invoice waits for the last part of a split payment.
+          if (!prints.control.checked || invoice.balance !== 0) continue;
           const issued = await issueDue(invoice, path, onRetry);
           pages.push(invoicePage(issued, issued.documents.at(-1) ?? null, model));
         }
@@ -107,7 +110,8 @@ export class BuyersPage extends PartyPage {
     this.#offers = new OfferList(model);
     this.list.append(this.#openBills.root);
     this.list.firstElementChild?.append(this.#offers.root);
-    this.files.append(this.#labels, this.#csv);
+    this.files.append(this.#labels, button(texts.settlement.csv, () => this.#saveBills()),
+      this.#csv);
   }
 
   /** @param {import('../frame/page_sale.js').Address} address */
@@ -120,6 +124,14 @@ export class BuyersPage extends PartyPage {
   draw() {
     super.draw();
     this.#offers.drawNames();
+  }
+
+  #saveBills() {
+    this.status.follow(async () => {
+      /** @type {Api.Invoices} */
+      const { invoices } = await readList(`${this.path}?lines=0`, ['invoices']);
+      saveLines(billLines(invoices), texts.checkout.billsFile);
+    }, () => '');
   }
 
   /** @param {Api.Invoice[]} invoices */

@@ -14,8 +14,9 @@ import { fold } from '../../parts/fold.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { dataText, Table } from '../../parts/table.js';
 import { displayName, NAME_PENDING } from '../../state/account_names.js';
-import { isPaid } from '../../state/settlement.js';
+import { isCollected, isPaid } from '../../state/settlement.js';
 import { texts } from '../../texts/staff_texts.js';
+import { openOffer, unmailedWarning } from '../corrections/open_offer.js';
 import { withPriceDecided } from '../corrections/reserve_question.js';
 import { withTwiceDecided } from '../selling/twice_question.js';
 import { titleOf } from '../settlement/statement.js';
@@ -28,7 +29,8 @@ export class OfferList {
   /** @type {string | null} */
   #saleId = null;
   #table = new Table(texts.settlement.offers,
-    [{ name: texts.settlement.lot, isHeader: true }, { name: texts.settlement.next }]);
+    [{ name: texts.settlement.lot, isHeader: true }, { name: texts.settlement.next }],
+    'offer-table');
   #none = element('p', { className: 'empty' }, texts.settlement.noOffers);
   /** @type {Loader<Winner[]>} */
   #loader = new Loader(readSettlement, { pauseMs: INVOICES_POLL_MS, onData: () => this.#draw() });
@@ -78,32 +80,35 @@ function resultOf(lot, winner) {
 }
 
 /**
- * The lot's offer to another bidder in words, a button that makes one, or ''.
+ * The lot's open offer to another bidder, a button that makes one, or ''.
  * @param {Api.SettledLot} lot
  * @param {string} winner
  * @param {Model} model
  * @param {() => void} onChange
  */
-export function offerOf(lot, winner, { identity, store }, onChange) {
+export function offerOf(lot, winner, model, onChange) {
+  const { identity, store, clock } = model;
   const { settlement, next_offer: next, currency = null } = lot;
   const offer = settlement?.offer;
   const nameOf = (/** @type {string} */ bidder) => displayName(bidder, lot.sale_id);
-  if (offer !== undefined && offer.answer === undefined && next === undefined) {
-    return dataText(texts.settlement.isOffered(
-      { name: nameOf(offer.bidder), price: dueWords(lot, offer.price) }));
+  // Once the winner has paid for the lot or collected it, its offer cannot be answered.
+  if (offer && !offer.answer && offer.ends_at > clock.now() && !isPaid(lot) && !isCollected(lot)) {
+    return openOffer(lot, offer, model, onChange);
   }
   if (next === undefined || isPaid(lot) || !identity.isOperator) return '';
   const name = nameOf(next.bidder);
-  return button(texts.settlement.offerTo({ name, price: dueWords(lot, next.price) }), () => {
+  return button(texts.settlement.offerTo({ name, price: dueWords(lot, next.price) }), async () => {
     const { units = 1 } = lot;
     const field = new AmountField(texts.settlement.price, {
       name: 'price', value: formatForField(next.price, currency),
     }, units > 1 ? texts.settlement.perUnit({ units: formatWhole(units) }) : '');
     const paid = lot.part_paid === undefined ? [] : [texts.settlement.partPaid(
       { name: nameOf(winner), amount: formatMoney(lot.part_paid, currency) })];
+    const warning = await unmailedWarning(model, next.bidder, lot.sale_id);
     return askAndSend({
       title: texts.settlement.offerTitle({ name }), action: texts.settlement.offer,
       content: [titleOf(lot, store), resultOf(lot, winner), ...paid, texts.settlement.offerHint,
+        ...warning.map((words) => element('p', { className: 'field-warning data' }, words)),
         field.root],
       read: () => field.read({ currency }) ?? null,
       /** @returns {Promise<unknown>} */

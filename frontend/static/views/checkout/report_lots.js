@@ -10,6 +10,7 @@ import { dataText, Table } from '../../parts/table.js';
 import { numberKey } from '../../state/auction.js';
 import { texts } from '../../texts/staff_texts.js';
 import { lineWords, moneyOf } from '../settlement/bill_tables.js';
+import { sumOf } from './report_result.js';
 
 /**
  * Reads the report with its sold lots, in the order of the catalogue.
@@ -54,7 +55,7 @@ export class ReportLots {
    * @param {Api.Report | null} report null while the list is not visible
    */
   show(report) {
-    const sums = JSON.stringify([report?.hammer, report?.items]);
+    const sums = JSON.stringify([report?.hammer, report?.total, report?.items]);
     if (report === null) this.#table.show([]);
     else if (sums !== this.#shown) this.#loader.refresh();
     this.#shown = sums;
@@ -68,8 +69,11 @@ export class ReportLots {
     this.#table.show([
       ...lots.map((sold) => {
         const lot = this.#store.auctions.get(sold.auction_id);
+        const { hammer, reduction = 0 } = sold;
+        const notes = [...lot ? notesOf(lot) : [], ...reduction === 0 ? []
+          : [texts.report.reduced({ hammer: money(hammer), reduction: money(reduction) })]];
         return this.#table.row(`lot ${sold.auction_id}`, [dataText(lineWords(sold)),
-          dataText(lot ? notesOf(lot).join(' · ') : ''), money(lot?.value), money(sold.hammer)]);
+          dataText(notes.join(' · ')), money(lot?.value), money(sumOf([hammer, -reduction]))]);
       }),
       ...items.map((item) => this.#table.row(`item ${item.id}`,
         [dataText(itemWords(item)), '', money(item.value && item.value * item.count),

@@ -3,7 +3,6 @@
 
 import { readList } from '../../connection/lists.js';
 import { salePath } from '../../connection/writes.js';
-import { CSV_BEGIN, csvLine } from '../../format/csv.js';
 import { formatPercent, formatWhole } from '../../format/locale.js';
 import { REQUEST_TIMEOUT_MS } from '../../limits.js';
 import { button } from '../../parts/controls.js';
@@ -13,7 +12,6 @@ import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { Menu } from '../../parts/menu.js';
 import { saleNameOf } from '../../parts/sale_words.js';
 import { isForCharity } from '../../state/sales.js';
-import { saveFile } from '../../parts/save_file.js';
 import { dataText } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
 import { OpenWorkList } from '../frame/open_work.js';
@@ -21,6 +19,7 @@ import { saleHash } from '../frame/page_sale.js';
 import { billTable, FREE_LINES, moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { letter, printPapers } from '../settlement/papers.js';
 import { CheckoutFrame } from './checkout_frame.js';
+import { saveLines } from './csv_files.js';
 import { itemWords, readWholeReport, ReportLots } from './report_lots.js';
 import {
   namedWords, paymentSections, readPaymentLines, receiptsOf, ReportPayments,
@@ -209,17 +208,6 @@ export class ReportPage {
   }
 }
 
-/**
- * @param {unknown[][]} lines
- * @param {string} name
- */
-function saveLines(lines, name) {
-  // Pad all lines to the same number of cells, so that a spreadsheet recognises the separator.
-  const width = lines.reduce((most, { length }) => Math.max(most, length), 0);
-  const text = lines.map((cells) => csvLine(Array.from({ length: width }, (_, i) => cells[i])));
-  saveFile(new Blob([CSV_BEGIN, ...text], { type: 'text/csv' }), name);
-}
-
 /** @param {Api.Sale} sale */
 async function readGiverLines(sale) {
   /** @type {Api.Givers} */
@@ -240,10 +228,11 @@ function soldLotsOf({ lots = [] }) {
   return [[
     texts.staff.number, texts.selling.name, texts.checkout.buyer, texts.checkout.consignor,
     texts.invoice.hammer, texts.checkout.premium, texts.invoice.commission, texts.invoice.paddle,
+    texts.report.reduction,
   ], ...lots.map((lot) => [
     lot.lot_number, lot.name, namedWords(lot.buyer, lot.buyer_name),
     namedWords(lot.consignor ?? '', lot.consignor_name), lot.hammer, lot.premium, lot.commission,
-    lot.buyer_paddle ?? '',
+    lot.buyer_paddle ?? '', lot.reduction ?? '',
   ])];
 }
 

@@ -4,6 +4,7 @@ import { readSamePerson } from '../../connection/paddles.js';
 import { isRefusal } from '../../connection/requests.js';
 import { correct } from '../../connection/staff_requests.js';
 import { confirm } from '../../parts/confirmation.js';
+import { ROOM } from '../../state/live.js';
 import { texts } from '../../texts/staff_texts.js';
 import { withTwiceDecided } from '../selling/twice_question.js';
 
@@ -59,7 +60,7 @@ export async function nextBid(auction, winner) {
 }
 
 /**
- * The highest public bid of each bidder, the highest first.
+ * The highest public bid of each known bidder, the highest first.
  * @param {AuctionWithBids} auction
  */
 export function bestBids({ bids, corrections = [] }) {
@@ -78,7 +79,7 @@ export function bestBids({ bids, corrections = [] }) {
     }
     counting.push(bid);
   }
-  const seen = new Set(['']);
+  const seen = new Set(['', ROOM]);
   return counting.sort((a, b) => b.amount - a.amount)
     .filter(({ bidder }) => !seen.has(bidder) && seen.add(bidder));
 }

@@ -19,9 +19,9 @@ import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { displayName } from '../../state/account_names.js';
 import { winnerOf } from '../../state/auction.js';
 import { isCopyOf } from '../../state/copies.js';
-import { ROOM } from '../../state/live.js';
 import { texts } from '../../texts/staff_texts.js';
 import { bestBids } from './award.js';
+import { unmailedWarning } from './open_offer.js';
 import { withPriceDecided } from './reserve_question.js';
 
 /** @typedef {{bidder: string, amount: number}} Buyer */
@@ -65,7 +65,7 @@ export class CopiesDialog {
   async show() {
     const { auction } = await readTaggedAuction(this.#lot.id);
     const bids = bestBids(auction);
-    const seen = [ROOM, winnerOf(this.#lot)];
+    const seen = [winnerOf(this.#lot)];
     this.#isSame = await readSamePerson([...seen, ...bids.map(({ bidder }) => bidder)]);
     for (const bid of bids) {
       if (this.#bids.length === COPY_BIDDERS_SHOWN) break;
@@ -156,8 +156,10 @@ export class CopiesDialog {
       this.#done.set(bidder, note);
       this.#other.control.value = '';
       this.draw();
-      return `${displayName(bidder, this.#lot.sale_id)}: ${note}, ${
+      const words = `${displayName(bidder, this.#lot.sale_id)}: ${note}, ${
         formatMoney(price, this.#lot.currency)}`;
+      const warning = offer ? await unmailedWarning(this.#model, bidder, this.#lot.sale_id) : [];
+      return [words, ...warning].join('. ');
     }, (words) => words);
   }
 }

@@ -2,7 +2,7 @@
 
 import { readParty, recordArrival } from '../../connection/door.js';
 import { changeGuests, readGuest } from '../../connection/guests.js';
-import { RequestError } from '../../connection/requests.js';
+import { orNull, RequestError } from '../../connection/requests.js';
 import { formatWhole } from '../../format/locale.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
@@ -151,8 +151,8 @@ export class DoorPage {
     if (matchMedia('(pointer: coarse)').matches) scrollTo({ top: 0 });
     else this.#focus();
     const search = this.#search.current;
-    const done = this.#status.follow(
-      (onRetry) => action(sale, onRetry).finally(() => this.#search.refresh()), (words) => words);
+    const done = this.#status.follow((onRetry) => action(sale, onRetry)
+      .finally(() => Promise.all([this.#search.refresh(), this.#drawSlips(sale)])), (words) => words);
     this.#action = { search, done };
   }
 
@@ -254,10 +254,26 @@ export class DoorPage {
    * @param {number} account
    */
   async #addSlip(sale, party, account) {
-    const [slip] = await this.#links.make([await readGuest(sale.id, account)], this.#status);
+    const [slip] = await this.#links.make(sale, [await readGuest(sale.id, account)], this.#status);
     this.#keepSlipsOf(keyOfParty(party));
     this.#slips = [slip, ...this.#slips.filter(({ number }) => number !== account)];
-    this.#printer.show(cardsOf(this.#slips, this.#model, sale), slip.link);
+  }
+
+  /**
+   * A check-in and its undo change the paddle and the limit. If these cannot be read, the slips are
+   * hidden until the next action.
+   * @param {Api.Sale} sale
+   */
+  async #drawSlips(sale) {
+    const slips = this.#slips;
+    if (slips.length === 0) return;
+    const present = await orNull(Promise.all(slips.map(async (slip) => {
+      const { name, paddle, limit } = await readGuest(sale.id, slip.number);
+      return { ...slip, name: name ?? '', paddle: paddle ?? null, limit };
+    })));
+    if (slips !== this.#slips) return;
+    if (present === null) return this.#printer.clear();
+    this.#printer.show(cardsOf(present, this.#model, sale), slips[0].link);
     this.#printer.root.scrollIntoView({ block: 'nearest' });
   }
 

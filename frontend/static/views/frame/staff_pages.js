@@ -21,7 +21,7 @@ import { RUNNING } from './sale_field.js';
  *   sidebar, but its address still works
  * @property {string} [withoutSale] the page that takes its place for the lots without a sale
  * @property {Substitute} [inSale] takes its place in a sale, unless the address has further parts
- * @property {string[]} [states] an address without a sale leads to the newest sale in the first of
+ * @property {string[]} [states] an address without a sale leads to the next sale in the first of
  *   these states that any sale has
  * @property {(sale: Api.Sale) => boolean} [fits] such sales come before all others in that choice
  * @property {boolean} [readsSale] a page of the house that shows figures of the chosen sale

@@ -19,6 +19,7 @@ import { askToEdit } from '../frame/edit_dialog.js';
 import { EmailFields } from '../guest_fields/email_fields.js';
 import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
 import { guestWords } from '../guest_fields/guest_field.js';
+import { laterExpiry } from '../printing/slip_expiry.js';
 import { PartyFields } from './party_fields.js';
 
 /** @typedef {import('../../connection/guests.js').Guest} Guest */
@@ -74,7 +75,7 @@ export function askForGuest(model, sale, guest) {
     present === null || getsUsualLimit(sale, present, here.control.checked));
   const drawLimit = () => limit.showPresent(proposesLimit() ? undefined : present?.limit);
   here.control.addEventListener('input', drawLimit);
-  const saver = new Saver(sale, email);
+  const saver = new Saver(sale, email, laterExpiry(sale, model.clock.now()));
   return askToEdit({
     title: guest ? guestWords(guest) : texts.guests.add,
     action: guest ? texts.account.save : texts.guests.add,
@@ -145,6 +146,7 @@ function getsUsualLimit({ guest_limit: usual = 0 }, guest, isHere) {
 class Saver {
   #sale;
   #email;
+  #expiry;
   /** @type {Pick<Guest, 'number' | 'name' | 'email' | 'has_bid'> | null} */
   #guest = null;
   /** @type {Api.Cards['accounts'][number] | undefined} */
@@ -160,8 +162,10 @@ class Saver {
   /**
    * @param {Sale} sale
    * @param {EmailFields} email
+   * @param {number | undefined} expiry of a new account's sign-in slip
    */
-  constructor(sale, email) {
+  constructor(sale, email, expiry) {
+    this.#expiry = expiry;
     this.#sale = sale;
     this.#email = email;
   }
@@ -241,7 +245,8 @@ class Saver {
    * @param {OnRetry} onRetry
    */
   async #create(limit, onRetry) {
-    this.#card = await createAccount({ limit, sale_id: saleOfLimit(this.#sale) }, onRetry);
+    this.#card = await createAccount(
+      { limit, sale_id: saleOfLimit(this.#sale), expires_at: this.#expiry }, onRetry);
     this.#guest = { number: this.#card.number, name: null, email: null };
     return this.#guest;
   }

@@ -199,7 +199,8 @@ export class GuestsPage {
   }
 
   #print() {
-    this.#status.follow(async () => this.#links.make(await this.#readChosen(), this.#status),
+    this.#status.follow(
+      async () => this.#links.make(this.#sale.sale, await this.#readChosen(), this.#status),
       (slips) => {
         this.#showSlips(slips);
         return texts.operators.cardsReady({ count: slips.length });

@@ -280,7 +280,8 @@ export class GuestImport {
    */
   async apply(rows, progress) {
     const sale = this.#saleOf();
-    const saver = new GuestSaver(sale, progress, (...entry) => this.#addresses.set(...entry));
+    const saver = new GuestSaver(sale, progress, (...entry) => this.#addresses.set(...entry),
+      this.#model.clock.now());
     try {
       await saver.save(rows);
       const usualLimit = this.#limit.read();

@@ -6,6 +6,7 @@ import { changeGuests, saleOfLimit } from '../../connection/guests.js';
 import { write } from '../../connection/writes.js';
 import { CONTACTS_A_REQUEST } from '../../limits.js';
 import { texts } from '../../texts/staff_texts.js';
+import { laterExpiry } from '../printing/slip_expiry.js';
 import { addTo } from '../sheets/picture_files.js';
 import { patiently, stopsImport } from '../sheets/server_lots.js';
 
@@ -16,6 +17,7 @@ export class GuestSaver {
   #sale;
   #progress;
   #onAddress;
+  #expiry;
   #hasPaddles = false;
   /** @type {Set<GuestRow['account']>} the accounts whose rows are still to come */
   #waiting = new Set();
@@ -30,8 +32,10 @@ export class GuestSaver {
    * @param {Api.Sale | null} sale
    * @param {import('../sheets/import_form.js').Progress} progress
    * @param {(account: number, address: string) => void} onAddress
+   * @param {number} now
    */
-  constructor(sale, progress, onAddress) {
+  constructor(sale, progress, onAddress, now) {
+    this.#expiry = laterExpiry(sale, now);
     this.#sale = sale;
     this.#progress = progress;
     this.#onAddress = onAddress;
@@ -71,7 +75,7 @@ export class GuestSaver {
    * @returns {Promise<Card[]>}
    */
   async #create(fields) {
-    const inSale = { ...fields, sale_id: saleOfLimit(this.#sale) };
+    const inSale = { ...fields, sale_id: saleOfLimit(this.#sale), expires_at: this.#expiry };
     /** @type {{answer: Api.Cards}} */
     const { answer } = await this.#send('POST', '', inSale);
     return answer.accounts;

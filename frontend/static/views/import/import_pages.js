@@ -6,6 +6,7 @@ import { PageSale } from '../frame/page_sale.js';
 import { ItemImport } from './item_import.js';
 import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
 import { cardsOf } from '../printing/cards_page.js';
+import { bySurname } from '../printing/name_order.js';
 import { PrintPanel } from '../printing/print_panel.js';
 import { GuestImport } from './guest_import.js';
 import { ImportForm } from '../sheets/import_form.js';
@@ -27,7 +28,8 @@ export class GuestImportPage {
     this.#limit.setHint(texts.importing.limitHint);
     this.#form = new ImportForm(new GuestImport(model, this.#limit, (made) => {
       cards.push(...made);
-      panel.show(cardsOf(cards, model, this.#sale.sale), cards[0].link);
+      const sorted = bySurname(cards, ({ name }) => name);
+      panel.show(cardsOf(sorted, model, this.#sale.sale), cards[0].link);
     }, () => this.#sale.sale), 'guest-import');
     this.root = element('div', { className: 'view sheet print-view' }, this.#form.root, panel.root);
   }

@@ -36,11 +36,14 @@ export class CalledLevel {
   }
 
   /**
-   * @param {string} saleId
+   * After the close the projectors show the thanks, so the box is not offered.
+   * @param {Api.Sale} sale
    * @param {string} item
    * @param {number} level 0: none
    */
-  call(saleId, item, level) {
+  call({ id: saleId, state }, item, level) {
+    this.root.hidden = state === 'CLOSED';
+    if (this.root.hidden) return;
     if (saleId !== this.#called?.saleId) this.#box.control.checked = loadForTab(KEY) === saleId;
     this.#called = { saleId, screen: { show: 'item', item, level: level || undefined } };
     if (this.#box.control.checked) this.#send(saleId, this.#called.screen);

@@ -192,7 +192,7 @@ export class OrdersPage {
     if (sale === null || item === undefined) return;
     this.#levelId = newIdempotencyKey();
     this.#drawLevels();
-    this.#called.call(sale.id, item.id,
+    this.#called.call(sale, item.id,
       isAppeal(item) ? this.#amount.peek({ currency: sale.currency }) : 0);
   }
 

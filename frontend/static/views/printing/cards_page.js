@@ -4,9 +4,9 @@ import { changeGuests, readGuests, saleOfLimit } from '../../connection/guests.j
 import { RequestError } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
 import { daysAfter } from '../../format/dates.js';
-import { formatWhole, locale } from '../../format/locale.js';
+import { formatDay, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
-import { CARD_DAYS, CARDS_AT_ONCE, SALE_NAME_SHOWN } from '../../limits.js';
+import { CARDS_AT_ONCE, SALE_NAME_SHOWN } from '../../limits.js';
 import { textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -16,6 +16,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { PageSale } from '../frame/page_sale.js';
 import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
 import { houseLine, printForm, PrintPanel, withLimit } from './print_panel.js';
+import { laterExpiry, slipExpiry } from './slip_expiry.js';
 import { SlipLinks } from './slip_links.js';
 
 export class CardsPage {
@@ -58,7 +59,7 @@ export class CardsPage {
     const { status } = this.#listed;
     const getsSlip = ({ listed, role, state }) => listed && role === 'bidder' && state === 'active';
     status.follow(
-      async () => this.#links.make((await readGuests(sale.id)).filter(getsSlip), status),
+      async () => this.#links.make(sale, (await readGuests(sale.id)).filter(getsSlip), status),
       (slips) => {
         if (slips.length === 0) return texts.operators.nobodyListed;
         this.#result.show(cardsOf(slips, this.#model, sale), slips[0].link);
@@ -100,7 +101,10 @@ export class CardsPage {
     const clash = paddles?.find((one) => taken.includes(Number(one)));
     if (clash) throw new RequestError(texts.guests.paddlesTaken({ paddle: clash, free }));
     const { answer: { accounts } } = await write('POST', 'api/accounts',
-      sale === null ? { ...fields, paddles } : { ...fields, sale_id: saleOfLimit(sale) }, onRetry);
+      sale === null ? { ...fields, paddles } : {
+        ...fields, sale_id: saleOfLimit(sale),
+        expires_at: laterExpiry(sale, this.#model.clock.now()),
+      }, onRetry);
     if (sale === null) return accounts;
     if (paddles !== undefined) {
       for (const [i, account] of accounts.entries()) account.paddle = paddles[i];
@@ -118,16 +122,16 @@ function paddlesFrom(first, count) {
     (_, i) => String(Number(first) + i).padStart(first.length, '0'));
 }
 
-// accounts: each with its number, paddle, link, qr and limit, and perhaps a name.
+// accounts: each with its number, paddle, link, qr and limit, and perhaps a name and expires_at.
 export function cardsOf(accounts, model, sale) {
   // The last day on which a card works until midnight.
-  const lastDay = new Date(daysAfter(model.clock.now(), CARD_DAYS - 1) * 1_000)
-    .toLocaleDateString(locale(), { dateStyle: 'medium' });
+  const lastDay = ({ expires_at: end = slipExpiry(sale, model.clock.now()) }) => (
+    formatDay(daysAfter(end, -1)));
   const wordsOf = ({ name }) => (name ? texts.operators.namedCardText : texts.operators.cardText);
   return element('ol', { className: 'cards', ariaLabel: texts.operators.cards },
     ...accounts.map((account) => card(account,
       `${withLimit(wordsOf(account), account.limit, model)} ${
-        texts.operators.cardUntil({ day: lastDay })}`, houseLine(model, sale))));
+        texts.operators.cardUntil({ day: lastDay(account) })}`, houseLine(model, sale))));
 }
 
 function card({ number, paddle, link, qr, name }, textContent, head) {

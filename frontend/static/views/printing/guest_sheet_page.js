@@ -12,6 +12,7 @@ import { PageSale } from '../frame/page_sale.js';
 import {
   lacksTicket, partyName, SEAT_STATES, validSeats,
 } from '../guest_fields/parties.js';
+import { bySurname } from './name_order.js';
 import { houseLine, PrintPanel } from './print_panel.js';
 
 /** @typedef {(string | number | null)[][]} Rows the first one has the headings */
@@ -74,15 +75,6 @@ export class GuestSheetPage {
 }
 
 /**
- * "Zola Éric" for "Éric Zola", for "Dr. Éric Zola Jr." and for "Zola, Éric".
- * @param {string} name
- */
-function surnameFirst(name) {
-  const bare = name.replace(/\s*\(.*\)|(?:,?\s+(?:[js]r|i{2,3}|iv|ph\.?d|m\.?d|esq)\.?)+$/gi, '');
-  return bare.includes(',') ? bare.replace(',', '') : bare.replace(/^(.*)\s(\S+)$/, '$2 $1');
-}
-
-/**
  * The people in the order of their surnames. A seat without a name follows its buyer. A buyer whose
  * tickets were all returned keeps one row, so that the door knows why she has no seat.
  * @param {Api.DoorParty[]} parties
@@ -105,9 +97,9 @@ function peopleRows(parties, sale) {
       seat.own && seat.name === name ? '' : partyName(party), i === 0 ? email : '',
       seat.account === null ? paddle : seat.paddle, table, seat.item_name,
       SEAT_STATES[seat.state], seat.arrived ? texts.door.here : '', seat.answer]);
-  }).map((row) => ({ row, key: surnameFirst(row[0] || row[1] || row[2] || '') }))
-    .sort((a, b) => Number(!a.key) - Number(!b.key) || a.key.localeCompare(b.key));
-  return [headings, ...rows.map(({ row }) => row.slice(0, headings.length))];
+  });
+  return [headings, ...bySurname(rows, (row) => row[0] || row[1] || row[2])
+    .map((row) => row.slice(0, headings.length))];
 }
 
 /**

@@ -1,6 +1,6 @@
 // What is printed for lots: a label, a bid sheet, a display sheet, and the catalogue.
 
-import { formatFullTime, formatMoney } from '../../format/locale.js';
+import { formatFullMinute, formatMoney } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { BID_SHEET_LINES, TEXT_SHOWN } from '../../limits.js';
 import { element } from '../../parts/element.js';
@@ -9,7 +9,7 @@ import { paragraphsOf } from '../../parts/paragraphs.js';
 import { pictureOf } from '../../parts/picture.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { saleNameOf, whenAndWhere } from '../../parts/sale_words.js';
-import { lotNumberOf } from '../../state/auction.js';
+import { hasBids, lotNumberOf } from '../../state/auction.js';
 import { incrementAt } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
 import { fitText } from '../live/lot_board.js';
@@ -35,7 +35,7 @@ export function bidSheet(lot, qr, head) {
   return element('li', { className: 'bid-sheet' }, head,
     element('header', {}, pictureOf(lot.images.at(0)?.small),
       element('div', {}, element('strong', { textContent: numberOf(lot) }), nameOf(lot),
-        line(factsOf(lot)), ...termsOf(lot), line(stepWords(lot))),
+        line(factsOf(lot)), ...termsOf(lot), line(stepWords(lot)), line(buyNowWords(lot))),
       codeOf(lot, qr)),
     line(shortened(lot.description, ON_BID_SHEET), 'print-description'),
     element('table', {},
@@ -51,7 +51,8 @@ export function displaySheet(lot, qr, head) {
     pictureOf(lot.images.at(0)?.large),
     element('div', {}, element('strong', { textContent: numberOf(lot) }), nameOf(lot),
       line(factsOf(lot)), line(shortened(lot.description, ON_DISPLAY_SHEET), 'print-description')),
-    element('footer', {}, element('div', {}, ...termsOf(lot), line(texts.room.scan)),
+    element('footer', {}, element('div', {}, ...termsOf(lot), line(buyNowWords(lot)),
+      line(texts.room.scan)),
       codeOf(lot, qr)));
 }
 
@@ -113,8 +114,17 @@ function stepWords({ starting_bid: start, rules, currency }) {
 }
 
 /** @param {Lot} lot */
+function buyNowWords(lot) {
+  const { buy_now_price: price, buy_now_policy: policy } = lot.rules ?? {};
+  const isAlways = policy === 'always';
+  if (!price || (hasBids(lot) && !lot.rules?.can_buy_now)) return '';
+  return (isAlways ? texts.rules.buyNowAlways : texts.rules.buyNow)(
+    { price: formatMoney(price, lot.currency) });
+}
+
+/** @param {Lot} lot */
 function termsOf({ starting_bid: start, currency, closing_time: end, live }) {
-  const ending = end > 0 ? texts.room.endsAt({ time: formatFullTime(end) }) : '';
+  const ending = end > 0 ? texts.room.endsAt({ time: formatFullMinute(end) }) : '';
   return [line(texts.room.startsAt({ amount: formatMoney(start, currency) })),
     line(live === null ? ending : texts.lot.live)];
 }

@@ -2,13 +2,11 @@
 
 import { isRefusal } from '../../connection/requests.js';
 import { pause, write } from '../../connection/writes.js';
-import { daysAfter } from '../../format/dates.js';
 import { formatWhole } from '../../format/locale.js';
-import { CARD_DAYS, REQUEST_RETRY_MAX_MS, UNAVAILABLE_ATTEMPTS } from '../../limits.js';
+import { REQUEST_RETRY_MAX_MS, UNAVAILABLE_ATTEMPTS } from '../../limits.js';
 import { texts } from '../../texts/staff_texts.js';
-
-// The server accepts an expiry at most 30 days ahead, and its clock may differ a little from ours.
-const MARGIN_SECONDS = 60;
+import { bySurname } from './name_order.js';
+import { slipExpiry } from './slip_expiry.js';
 
 export class SlipLinks {
   #clock;
@@ -26,17 +24,26 @@ export class SlipLinks {
   }
 
   /**
+   * The slips are in the order of the surnames. Those without a name follow by their paddles.
+   * @param {Api.Sale | null} sale
    * @param {import('../../connection/guests.js').Guest[]} guests
    * @param {import('../../parts/form_status.js').FormStatus} status shows the progress
    * @returns {Promise<import('./cards_page.js').GuestCard[]>}
    */
-  async make(guests, status) {
+  async make(sale, guests, status) {
+    const byPaddle = [...guests].sort((a, b) => (
+      (a.paddle ?? '').localeCompare(b.paddle ?? '', undefined, { numeric: true })));
     const slips = [];
-    for (const guest of guests) {
+    for (const guest of bySurname(byPaddle, ({ name }) => name)) {
       status.show(texts.setup.slipsMade(
         { made: formatWhole(slips.length), all: guests.length }), 'waiting');
-      const { link, qr } = this.#links.get(guest.number) ?? await this.#linkTo(guest.number);
-      slips.push({ ...guest, name: guest.name ?? '', paddle: guest.paddle ?? null, link, qr });
+      // The server lets only a bidder's link last longer than 30 days.
+      const end = slipExpiry(guest.role === 'bidder' ? sale : null, this.#clock.now());
+      const made = this.#links.get(guest.number) ?? await this.#linkTo(guest.number, end);
+      slips.push({
+        ...guest, name: guest.name ?? '', paddle: guest.paddle ?? null, link: made.link, qr: made.qr,
+        expires_at: made.expires_at,
+      });
     }
     this.#links.clear();
     return slips;
@@ -45,11 +52,10 @@ export class SlipLinks {
   /**
    * Pauses and retries if the server's rate limit refuses the request.
    * @param {number} account
+   * @param {number} end
    * @returns {Promise<Api.Link>}
    */
-  async #linkTo(account) {
-    const now = this.#clock.now();
-    const end = Math.min(daysAfter(now, CARD_DAYS), now + CARD_DAYS * 86_400) - MARGIN_SECONDS;
+  async #linkTo(account, end) {
     for (let attempt = 1; ; attempt += 1) {
       try {
         /** @type {{answer: Api.Link}} */

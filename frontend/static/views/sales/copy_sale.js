@@ -12,7 +12,7 @@ import {
 import { daysAfter, localTimeOf } from '../../format/dates.js';
 import { formatWhole } from '../../format/locale.js';
 import { bytesOf, toHex } from '../../format/text.js';
-import { KEYS_VALID_SECONDS, SALE_NAME_BYTES } from '../../limits.js';
+import { KEYS_VALID_SECONDS, PARTY_SIZE, SALE_NAME_BYTES } from '../../limits.js';
 import { check, select, textInput, TimeField } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -197,8 +197,18 @@ async function copyGuests(source, copy, onRetry) {
     ...copy.rehearsal && {
       paddle: source.has_paddles ? guest.paddle : null, table: guest.table,
       limit: guest.has_sale_limit ? guest.limit : /** @type {const} */ ('account'),
+      ...expectedParty(guest),
     },
   })), onRetry);
+}
+
+/**
+ * A rehearsal has no orders, so it expects a buyer of tickets with as many people as she has seats.
+ * @param {import('../../connection/guests.js').Guest} guest
+ */
+function expectedParty({ seats, coming = false, party_size: size = 1 }) {
+  const count = seats ? seats.paid + seats.unpaid : 0;
+  return { coming: coming || count > 0, party_size: Math.min(count || size, PARTY_SIZE) };
 }
 
 /**

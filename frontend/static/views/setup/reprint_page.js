@@ -39,7 +39,7 @@ export class ReprintPage {
     this.#form.status.follow(async () => {
       const guests = (await readPeopleOf(this.#sale.id))
         .filter(({ role, state }) => role === 'bidder' && state === 'active');
-      return this.#links.make(guests, this.#form.status);
+      return this.#links.make(this.#sale.sale, guests, this.#form.status);
     }, (slips) => {
       if (slips.length === 0) return texts.setup.noGuests;
       this.#result.show(cardsOf(slips, this.#model, this.#sale.sale), slips[0].link);
