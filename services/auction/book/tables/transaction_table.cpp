@@ -186,6 +186,7 @@ std::vector<TransactionTable::Listed> TransactionTable::unfinished(std::size_t m
     for (const auto index : unfinished_) {
         if (list.size() == max_count) break;
         const std::string& transaction = listed_.at(index);
+        if (mutated("abort_is_sent_once") && find(transaction)->state == State::aborted) continue;
         list.emplace_back(transaction, find(transaction));
     }
     return list;
@@ -304,8 +305,7 @@ TransactionTable::Entry& TransactionTable::decide(const std::string& transaction
     entry.decided_us = now_us;
     entry.prepare.reset();
     entry.key_hash = 0;
-    const bool is_skipped = state == State::aborted && mutated("abort_is_sent_once");
-    if (entry.needs_finish() && !entry.details.participants.empty() && !is_skipped) {
+    if (entry.needs_finish() && !entry.details.participants.empty()) {
         unfinished_.insert(entry.vote.index);
     }
     return entry;
