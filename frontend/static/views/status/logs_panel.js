@@ -6,17 +6,25 @@ import { element } from '../../parts/element.js';
 import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { texts } from '../../texts/staff_texts.js';
 
-const words = texts.replication;
-const KINDS = { command: words.command, no_op: words.newLeader, membership: words.members };
+const KINDS = {
+  command: texts.replication.command,
+  no_op: texts.replication.newLeader,
+  membership: texts.replication.members,
+};
+const STATES = {
+  committed: texts.replication.committed,
+  uncommitted: texts.replication.uncommitted,
+  stale: texts.replication.stale,
+};
 const TONES = { committed: 'good', uncommitted: 'waiting', stale: 'bad' };
 
 export class LogsPanel {
   #list = element('div', { className: 'stack' });
   #rows = new KeyedList(this.#list);
   root = element('section',
-    { className: 'panel', id: 'logs', ariaLabel: words.title, hidden: true },
-    element('h3', { textContent: words.title }),
-    element('p', { className: 'note', textContent: words.about }), this.#list);
+    { className: 'panel', id: 'logs', ariaLabel: texts.replication.title, hidden: true },
+    element('h3', { textContent: texts.replication.title }),
+    element('p', { className: 'note', textContent: texts.replication.about }), this.#list);
 
   /** @param {Api.Cluster | null | undefined} cluster null if the gateway gave no answer */
   draw(cluster) {
@@ -66,13 +74,13 @@ function logOf(node, all, indexes) {
       element('strong', { textContent: formatWhole(entry.index) }),
       element('span', { textContent: texts.operators.termNumber({ term: entry.term }) }),
       kindOf(entry),
-      element('span', { className: 'log-entry-state', textContent: words[state] }));
+      element('span', { className: 'log-entry-state', textContent: STATES[state] }));
     item.dataset.tone = TONES[state];
     item.style.setProperty('--column', String(column));
     return keyed(column, item); // the list cannot change the style of a node that it keeps
   });
   const list = element('ol', { className: 'log-entries', ariaLabel: name }, ...items);
-  const note = node.reachable ? words.none : texts.health.noAnswer;
+  const note = node.reachable ? texts.replication.none : texts.health.noAnswer;
   return keyed(id ?? url, element('div', { className: 'node-log' },
     element('h4', { textContent: name }),
     items.length > 0 ? list : element('p', { className: 'note', textContent: note })));
