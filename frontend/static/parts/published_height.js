@@ -8,12 +8,19 @@
  */
 export function publishHeight(node, property) {
   const { style } = document.documentElement;
-  const observer = new ResizeObserver(() => {
+  let frame = 0;
+  const publish = () => {
     style.setProperty(property, `${Math.ceil(node.getBoundingClientRect().height)}px`);
+  };
+  // The property changes the layout, which browsers report as an error inside an observer.
+  const observer = new ResizeObserver(() => {
+    cancelAnimationFrame(frame);
+    frame = requestAnimationFrame(publish);
   });
   observer.observe(node);
   return () => {
     observer.disconnect();
+    cancelAnimationFrame(frame);
     style.removeProperty(property);
   };
 }
