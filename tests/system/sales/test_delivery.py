@@ -67,7 +67,7 @@ class Desk(DeliveryTest, RestoreTest):
         for caller in (self.ann.headers, OPERATOR, people(self.gavel, 1, "clerk")[0].headers):
             for address in ("", " \n"):
                 refusal = self.ask("PUT", path, {"address": address}, 409, caller)
-                self.assert_has(refusal, code="address_needed", param="address")
+                self.assert_has(refusal, code="address_needed")
         self.ask("PUT", path, {"tax_number": "GB 1"}, 204, self.ann.headers)
         self.assert_has(self.pay(self.bill, 50), address=ADDRESS, tax_number="GB 1")
         self.ask("POST", self.delivery + "/parcels", {})

@@ -61,21 +61,24 @@ class Rules(SystemTest):
         for _ in range(2):
             refusal = gavel.call("POST", path, penny, {"Idempotency-Key": "penny"})
             self.assertEqual(refusal.status, 409)
-            self.assert_has(refusal.json, code="off_step", step_below=200, step_above=210)
+            self.assertEqual([refusal.json[name] for name in ("code", "step_below", "step_above")],
+                             ["off_step", 200, 210])
             gavel.kill()
             gavel.start()
-        self.assert_has(self.post(gavel, lot, "bid", bidder="bob", max_amount=200),
-                        highest_bidder="ann", current_bid=200, min_next_bid=210)
+        lot = self.post(gavel, lot, "bid", bidder="bob", max_amount=200)
+        self.assertEqual((lot["highest_bidder"], lot["current_bid"], lot["min_next_bid"]),
+                         ("ann", 200, 210))
 
     def test_a_refused_edit_names_the_rule_that_it_breaks(self) -> None:
         gavel = self.platform()
         for rules, change, name in (({"reserve": 80}, {"starting_bid": 80}, "reserve"),
                                     ({"buy_now_price": 90}, {"starting_bid": 95}, "buy_now_price"),
-                                    ({"currency": "EUR"}, {"bids_on_steps": True}, "bids_on_steps")):
+                                    ({}, {"bids_on_steps": True}, "bids_on_steps")):
             path = "/api/auctions/" + gavel.create("Lamp", **rules)["id"]
             refusal = gavel.call("PATCH", path, change, OPERATOR)
             self.assertEqual(refusal.status, 400)
-            self.assert_has(refusal.json, code="breaks_rules", param=name)
+            self.assertEqual((refusal.json["code"], refusal.headers["gavel-param"]),
+                             ("breaks_rules", name))
 
     def test_no_log_line_and_no_answer_contains_a_secret(self):
         secrets = ["91827364.5", "77123.45", "66778.89", "918273.64"]
