@@ -26,6 +26,10 @@ DELIBERATE = [
     Deliberate("0.8", "Confirming a restore",
                r"gateway POST /api/restore/confirm status: was 200, is \{'status': 422, "
                r".*'gavel-error': 'key_reused'", oldest="0.6"),
+    Deliberate("0.8", "Paid bills of a closed sale",
+               r"gateway (GET /api/sales/ID/invoices/\d+|POST \S+/delivery/parcels) json\.invoice\."
+               r"(number: was None, is \d+|needs_issue: was True, is False|"
+               r"documents: had 0 elements, has 1)$", oldest="0.4"),
     Deliberate("0.8", "Backups are on by default",
                r"gateway GET /api/setup json\.backup: was None, is \{.*/scheduled-backup"
                r"('| was made, but no node has the pictures )", oldest="0.5"),

@@ -788,7 +788,8 @@ class Walk(SystemTest):
         wait_for(lambda: self.walk("GET", "/api/sales/{sale_id}/unsent_mails", 200,
                                    sale_id=sale).json["mails"], 10, "her invoice waits")
         self.walk("GET", "/api/sales/{sale_id}/invoices", 200, query="?lines=0", sale_id=sale)
-        self.walk("PATCH", "/api/accounts/{account}", 204, {"messages": False}, account=winner.number)
+        self.walk("PATCH", "/api/accounts/{account}", 204, {"messages": False},
+                  headers=winner.headers, account=winner.number)
         self.walk("PATCH", "/api/sales/{sale_id}/guests", 200,
                   {"guests": [{"account": winner.number}]}, sale_id=sale)
 
