@@ -61,8 +61,8 @@ class Rules(SystemTest):
         for _ in range(2):
             refusal = gavel.call("POST", path, penny, {"Idempotency-Key": "penny"})
             self.assertEqual(refusal.status, 409)
-            self.assertEqual([refusal.json[name] for name in ("code", "step_below", "step_above")],
-                             ["off_step", 200, 210])
+            self.assertEqual(refusal.headers["gavel-error"], "off_step")
+            self.assertEqual((refusal.json["step_below"], refusal.json["step_above"]), (200, 210))
             gavel.kill()
             gavel.start()
         lot = self.post(gavel, lot, "bid", bidder="bob", max_amount=200)
