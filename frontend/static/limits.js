@@ -65,8 +65,8 @@ export const DRAFTS_KEPT = 100; // forms with unsaved changes
 // ---- The stream ------------------------------------------------------------------
 // A connection that has been silent for this long is replaced.
 export const STREAM_SILENCE_MS = 40_000;
-// After this silence the page tries to poll instead: while it waits for a snapshot, while the server
-// pings every 5 s, and while it pings every second.
+// After this silence the page tries to poll instead: while it waits for a snapshot, while the
+// server pings every 5 s, and while it pings every second.
 export const STREAM_HELD_FIRST_MS = 3_000;
 export const STREAM_HELD_MS = 7_000;
 export const STREAM_HELD_QUICK_MS = 2_000;

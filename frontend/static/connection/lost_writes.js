@@ -1,4 +1,4 @@
-// Finds out what has become of a write whose response was lost, as soon as the server answers again.
+// Finds the result of a write whose response was lost, as soon as the server answers again.
 //
 // The write is not repeated for that, since its sender may have given it up. Instead the page
 // withdraws its idempotency key. If the write has not arrived, the server then refuses it for good.

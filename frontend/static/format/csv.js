@@ -1,4 +1,5 @@
-// Writes comma-separated values (RFC 4180) as spreadsheets open them. sheets/csv_lines.js reads them.
+// Writes comma-separated values (RFC 4180) as spreadsheets open them.
+// sheets/csv_lines.js reads them.
 
 import Papa from '../vendor/papaparse.js';
 import { lazily, userLocale } from './locale.js';

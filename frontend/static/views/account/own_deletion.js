@@ -22,7 +22,8 @@ export class OwnDeletion {
   #form = new RequestForm('stacked-form', [
     element('p', { className: 'note', textContent: texts.deletion.effect }),
     submitButton(texts.deletion.action, 'button'),
-  ], (status) => status.follow((/** @type {OnRetry} */ onRetry) => this.#delete(onRetry), () => ''));
+  ], (status) => status.follow((/** @type {OnRetry} */ onRetry) => this.#delete(onRetry),
+    () => ''));
   root = element('section', { className: 'panel own-deletion' },
     element('h3', { textContent: texts.deletion.action }), this.#form.root);
 

@@ -1,4 +1,4 @@
-// Tells a visitor who cannot bid in a sale how she is admitted, on a lot's page and on the live page.
+// Tells a visitor who cannot bid in a sale how to be admitted, on a lot's page and the live page.
 
 import { updateIdentity } from '../../connection/session.js';
 import { APPROVAL_POLL_MS } from '../../limits.js';

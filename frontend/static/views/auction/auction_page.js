@@ -205,7 +205,8 @@ class Parts {
     this.#gallery.draw(auction);
     const fees = feesOf(auction, this.#model.sales);
     const { identity, sales } = this.#model;
-    const paysOnline = identity.account !== null && Boolean(sales.find(auction.sale_id)?.takes_cards);
+    const paysOnline = identity.account !== null
+      && Boolean(sales.find(auction.sale_id)?.takes_cards);
     this.#standing.draw(auction, ownOffer(auction, identity), fees, paysOnline);
     this.#price.draw(auction);
     this.#time.draw(auction);

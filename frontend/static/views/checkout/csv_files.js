@@ -23,8 +23,9 @@ export function saveLines(lines, name) {
 export function billLines(invoices) {
   return [[
     texts.checkout.buyer, texts.invoice.paddle, texts.invoice.account, texts.checkout.invoiceNumber,
-    texts.invoice.reference, texts.invoice.hammer, texts.checkout.premium, texts.checkout.otherLines,
-    texts.checkout.tax, texts.invoice.total, texts.checkout.received, texts.invoice.balance,
+    texts.invoice.reference, texts.invoice.hammer, texts.checkout.premium,
+    texts.checkout.otherLines, texts.checkout.tax, texts.invoice.total, texts.checkout.received,
+    texts.invoice.balance,
     texts.staff.currency,
   ], ...invoices.map((one) => [
     one.name ?? one.bidder, one.paddle, one.account, one.number, one.reference, one.hammer,

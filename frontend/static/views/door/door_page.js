@@ -152,7 +152,8 @@ export class DoorPage {
     else this.#focus();
     const search = this.#search.current;
     const done = this.#status.follow((onRetry) => action(sale, onRetry)
-      .finally(() => Promise.all([this.#search.refresh(), this.#drawSlips(sale)])), (words) => words);
+      .finally(() => Promise.all([this.#search.refresh(), this.#drawSlips(sale)])),
+    (words) => words);
     this.#action = { search, done };
   }
 

@@ -41,8 +41,8 @@ export class SlipLinks {
       const end = slipExpiry(guest.role === 'bidder' ? sale : null, this.#clock.now());
       const made = this.#links.get(guest.number) ?? await this.#linkTo(guest.number, end);
       slips.push({
-        ...guest, name: guest.name ?? '', paddle: guest.paddle ?? null, link: made.link, qr: made.qr,
-        expires_at: made.expires_at,
+        ...guest, name: guest.name ?? '', paddle: guest.paddle ?? null, link: made.link,
+        qr: made.qr, expires_at: made.expires_at,
       });
     }
     this.#links.clear();

@@ -20,8 +20,8 @@ import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { VirtualList } from '../../parts/virtual_list.js';
 import { isOpen } from '../../state/auction.js';
 import { texts } from '../../texts/staff_texts.js';
-import { quoteProblemOf } from '../sheets/cell_reader.js';
-import { EncodingQuestion } from '../sheets/questions/encoding_question.js';
+import { EncodingQuestion } from '../questions/encoding_question.js';
+import { quoteProblemOf } from '../questions/quote_problem.js';
 
 export class BulkForm {
   #store;

@@ -21,7 +21,8 @@ export class CardButton {
   /** @type {Invoice | null} */
   #invoice = null;
   #pay = button('', () => this.#press(), 'button button-primary');
-  root = element('div', { className: 'bill-actions bill-request' }, guarded(this.#pay), statusLine());
+  root = element('div', { className: 'bill-actions bill-request' },
+    guarded(this.#pay), statusLine());
   #status = new FormStatus(this.root);
   /** This browser has asked for a card page and has not gone there, so she has not paid on it. */
   isPageUnseen = false;

@@ -9,7 +9,8 @@ import { shortened } from '../../format/text.js';
 import { IMPORT_TICKS } from '../../limits.js';
 import { TEXT_FIELDS } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
-import { readGroups } from './questions/groups.js';
+import { quoteProblemOf } from '../questions/quote_problem.js';
+import { readGroups } from './groups.js';
 import { amountNotation, dayNotation, doubtfulSignOf } from './notation.js';
 
 /** @typedef {import('../../format/sheets/columns.js').Column} Column */
@@ -30,7 +31,7 @@ import { amountNotation, dayNotation, doubtfulSignOf } from './notation.js';
  * `ticked` has her choices for each Ticking, and `earlier` those that she has made for other files.
  * `fillsDown` says whether an empty cell of a table or a category repeats the one above it.
  * @typedef {{decimal?: string | null, order?: string | null, hasNames?: boolean,
- *   ticked?: Record<string, string[]>, earlier?: import('./questions/kept_ticks.js').Tick[],
+ *   ticked?: Record<string, string[]>, earlier?: import('./kept_ticks.js').Tick[],
  *   fillsDown?: boolean}} Answers
  */
 /**
@@ -80,12 +81,6 @@ export function isZero(cell) {
 export function isAmount(cell) {
   const { amount, choices } = readAmount(String(cell), { zero: true });
   return amount !== undefined || choices !== undefined;
-}
-
-/** @param {Line} line with a misplaced quotation mark */
-export function quoteProblemOf({ number, lastNumber = number }) {
-  return lastNumber === number ? texts.importing.openQuote
-    : texts.importing.openQuoteUpTo({ line: lastNumber });
 }
 
 /** What all lines of a sheet have in common. */

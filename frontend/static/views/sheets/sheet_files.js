@@ -17,7 +17,7 @@ const tooLarge = () => texts.selling.fileTooLarge(
 /**
  * Resolves with the sheets, with a sentence, or with null if the question is withdrawn.
  * @param {File} file
- * @param {import('./questions/encoding_question.js').EncodingQuestion} encoding
+ * @param {import('../questions/encoding_question.js').EncodingQuestion} encoding
  * @returns {Promise<Sheet[] | string | null>}
  */
 export async function sheetsOfFile(file, encoding) {

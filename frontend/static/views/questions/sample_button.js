@@ -1,6 +1,6 @@
 // A button that shows how a part of the file looks if the user presses it.
 
-import { element } from '../../../parts/element.js';
+import { element } from '../../parts/element.js';
 
 /**
  * @param {string[]} lines

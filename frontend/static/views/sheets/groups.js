@@ -1,11 +1,11 @@
 // Finds a column whose value may stand only on the first line of each group, as in
 // "1, Ann" / ", Bob" / "2, Cy". Bob may as well have no table yet, so the user is asked.
 
-import { filledCells } from '../../../format/sheets/columns.js';
-import { shortened } from '../../../format/text.js';
-import { texts } from '../../../texts/staff_texts.js';
+import { filledCells } from '../../format/sheets/columns.js';
+import { shortened } from '../../format/text.js';
+import { texts } from '../../texts/staff_texts.js';
 
-/** @typedef {import('../../../format/sheets/columns.js').Cell} Cell */
+/** @typedef {import('../../format/sheets/columns.js').Cell} Cell */
 
 const GROUPING = ['table', 'category'];
 const CELL_SHOWN = 40;
@@ -13,7 +13,7 @@ const CELL_SHOWN = 40;
 /**
  * Returns null if the sheet has no such column. `inherited` has the value of each empty cell, by
  * the number of its line.
- * @param {import('../cell_reader.js').Grid} grid
+ * @param {import('./cell_reader.js').Grid} grid
  * @param {boolean | undefined} fillsDown the user's answer
  */
 export function readGroups({ columns, lines }, fillsDown) {
@@ -33,7 +33,7 @@ export function readGroups({ columns, lines }, fillsDown) {
   if (first === undefined) return null;
   const [name, entry, value] = [column.name, filledCells(first)[0], inherited.get(first.number)]
     .map((cell) => shortened(String(cell), CELL_SHOWN));
-  /** @type {import('../cell_reader.js').Question} */
+  /** @type {import('./cell_reader.js').Question} */
   const question = {
     words: texts.importing.whichGaps({ column: name, line: first.number, entry }),
     choices: [

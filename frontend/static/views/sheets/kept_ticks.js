@@ -1,7 +1,7 @@
 // Keeps the user's ticks in the browser, so that a list means the same when she imports it again.
 
-import { IMPORT_TICKS, TEXT_SHOWN } from '../../../limits.js';
-import { loadJson, saveText } from '../../../state/storage.js';
+import { IMPORT_TICKS, TEXT_SHOWN } from '../../limits.js';
+import { loadJson, saveText } from '../../state/storage.js';
 
 /** @typedef {{words: string, text: string, isTicked: boolean}} Tick words: of the question */
 
@@ -15,7 +15,7 @@ export function loadTicks() {
 
 /**
  * Keeps the answers that differ from the page's proposal.
- * @param {import('../cell_reader.js').Ticking} ticking
+ * @param {import('./cell_reader.js').Ticking} ticking
  * @param {string[]} ticked
  */
 export function saveTicks({ words, choices }, ticked) {

@@ -1,9 +1,9 @@
 // Reads a file as text. If it is not UTF-8, the user chooses the encoding that shows it correctly.
 
-import { readText, UNREADABLE } from '../../../format/file_text.js';
-import { samplesOfEncodings } from '../../../format/sheets/encoding_samples.js';
-import { element } from '../../../parts/element.js';
-import { texts } from '../../../texts/staff_texts.js';
+import { readText, UNREADABLE } from '../../format/file_text.js';
+import { samplesOfEncodings } from '../../format/sheets/encoding_samples.js';
+import { element } from '../../parts/element.js';
+import { texts } from '../../texts/staff_texts.js';
 import { sampleButton } from './sample_button.js';
 
 export class EncodingQuestion {
@@ -45,7 +45,7 @@ export class EncodingQuestion {
     this.root.hidden = true;
   }
 
-  /** @param {import('../../../format/sheets/encoding_samples.js').Sample[]} samples */
+  /** @param {import('../../format/sheets/encoding_samples.js').Sample[]} samples */
   #show(samples) {
     const [usual, further] = [true, false].map((wanted) => samples
       .filter(({ isUsual }) => isUsual === wanted)

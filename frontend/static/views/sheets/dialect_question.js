@@ -1,16 +1,16 @@
 // Asks how a CSV file is written, if its separator is in doubt or a quotation mark is misplaced.
 
-import { readCsv, SEPARATORS } from '../../../format/sheets/csv_lines.js';
-import { shortened } from '../../../format/text.js';
-import { button } from '../../../parts/controls.js';
-import { element } from '../../../parts/element.js';
-import { texts } from '../../../texts/staff_texts.js';
-import { quoteProblemOf } from '../cell_reader.js';
-import { sampleButton } from './sample_button.js';
+import { readCsv, SEPARATORS } from '../../format/sheets/csv_lines.js';
+import { shortened } from '../../format/text.js';
+import { button } from '../../parts/controls.js';
+import { element } from '../../parts/element.js';
+import { texts } from '../../texts/staff_texts.js';
+import { quoteProblemOf } from '../questions/quote_problem.js';
+import { sampleButton } from '../questions/sample_button.js';
 
-/** @typedef {import('../../../format/sheets/csv_lines.js').Sheet} Sheet */
-/** @typedef {import('../../../format/sheets/csv_lines.js').Dialect} Dialect */
-/** @typedef {import('../cell_reader.js').Grid} Grid */
+/** @typedef {import('../../format/sheets/csv_lines.js').Sheet} Sheet */
+/** @typedef {import('../../format/sheets/csv_lines.js').Dialect} Dialect */
+/** @typedef {import('./cell_reader.js').Grid} Grid */
 
 const LINES_SEEN = 20;
 const LINE_SHOWN = 80; // characters
@@ -71,7 +71,8 @@ export class DialectQuestion {
       }));
     } else if (broken !== undefined) {
       this.#ask(texts.importing.inLine({ line: broken.number, cause: quoteProblemOf(broken) }), [
-        button(texts.importing.literalQuotes, answer({ isLiteral: true }), 'button sample-button')]);
+        button(texts.importing.literalQuotes, answer({ isLiteral: true }), 'button sample-button'),
+      ]);
     }
     return separators.length > 0;
   }
