@@ -185,7 +185,8 @@ test('the server has each error code that the page looks for', () => {
   for (const code of ['link_used', 'fees_rise', 'below_price']) {
     assert.ok(used.includes(code), code);
   }
-  const known = schemas.ErrorCode.oneOf.map((code) => code.const);
+  // The page makes `not_done` itself, for a write that it has withdrawn.
+  const known = ['not_done', ...schemas.ErrorCode.oneOf.map((code) => code.const)];
   assert.deepEqual(used.filter((code) => !known.includes(code)), []);
 });
 
