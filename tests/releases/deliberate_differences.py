@@ -30,6 +30,14 @@ DELIBERATE = [
                r"gateway (GET /api/sales/ID/invoices/\d+|POST \S+/delivery/parcels) json\.invoice\."
                r"(number: was None, is \d+|needs_issue: was True, is False|"
                r"documents: had 0 elements, has 1)$", oldest="0.4"),
+    # A discount of 1 lowers the total by 1.00 instead of 1.03.
+    *(Deliberate("0.8", "Discounts on the whole bill",
+                 r"gateway POST /api/sales/ID/invoices/\d+/(lines|issue) json\.invoice\." + change,
+                 oldest="0.5") for change in (
+        r"(total|balance): was (\d+)\.22, is \2\.25$",
+        r"(documents\[\]\.)?lines\[\]\.(amount: was -0\.16, is -0\.78|tax_percent: was 20, is 0)$",
+        r"(documents\[\]\.)?taxes\[\]\.net: was (257\.34, is 257\.35|-0\.16, is -0\.15)$",
+        r"documents\[\]\.total: was -1\.03, is -1\.0$")),
     Deliberate("0.8", "Backups are on by default",
                r"gateway GET /api/setup json\.backup: was None, is \{.*/scheduled-backup"
                r"('| was made, but no node has the pictures )", oldest="0.5"),

@@ -136,7 +136,8 @@ class EventMails(ItemsTest, MachinesTest):
 
         send = {"guests": [{"account": ann.number, "send_ticket": True}]}
         self.ask("PATCH", self.path + "/guests", send)
-        self.assertRegex(last_text(), r"Couple Couple Tax .* Total: \S110.00 This is paid. .* Seats: 4")
+        self.assertRegex(last_text(),
+                         r"Couple Couple Tax .* Total: \S110.00 This is paid. .* Seats: 4")
         [attached] = self.server.mail_to(ANN, 2).iter_attachments()
         self.assertEqual(event_in(attached.get_content())["DTEND"].dt.timestamp(), START + 3600)
         for _ in range(2):
@@ -147,7 +148,8 @@ class EventMails(ItemsTest, MachinesTest):
         self.assertIn("You no longer have a seat.", last_text())
         self.gavel.restart()
         self.assertEqual(self.subjects(ANN),
-                         [THANKS, *["Your ticket for Gala"] * 2, "Your ticket for Gala is cancelled"])
+                         [THANKS, *["Your ticket for Gala"] * 2,
+                          "Your ticket for Gala is cancelled"])
         self.ask("PATCH", self.path + "/guests", send, 409)
 
     def test_an_invitation_brings_the_ticket_and_a_release_is_mailed(self) -> None:
