@@ -6,6 +6,7 @@
 #include "common/base/json.h"
 #include "common/base/mutant.h"
 #include "common/base/text.h"
+#include "common/base/utf8.h"
 #include "common/http/client/cluster_service_client.h"
 #include "common/http/client/forwarding.h"
 #include "common/http/headers.h"
@@ -309,12 +310,13 @@ void CoordinatorService::check_services() {
                                             absent_.erase(name);
                                     }));
     }
-    // A participant needs no route for this probe, so only the statuses of proxies count as
-    // silence.
+    // A participant needs no route for this probe, so only the statuses of proxies and the refusal
+    // of its token count as silence.
     for (const auto& name : added_) {
         const auto note = [this, name](const ServiceResult& result) {
             const int status = result.response.status;
-            silence_.note_probe(name, result.ok() && (status < 502 || status > 504));
+            silence_.note_probe(name,
+                                result.ok() && status != 401 && (status < 502 || status > 504));
         };
         participants_.at(name).send(
             {.method = "GET", .target = "/readyz", .timeout_ms = options_.vote_time_ms},
@@ -532,12 +534,13 @@ std::optional<Message> CoordinatorService::read_answer_of_added(const Message& s
         message_logger("two_phase")
             ->warn("transaction {}: the response of {} is not a vote (status {})", sent.id, sent.to,
                    response.status);
+        if (response.status < 500) silence_.note_wrong_answer(sent.to);
         return std::nullopt;
     }
     silence_.note_vote(sent.to, true, scheduler_.now_us());
     if (vote == "commit") return answer_to(sent, MessageType::vote_commit);
     Message veto = answer_to(sent, MessageType::vote_abort);
-    veto.reason = text_in(body, "reason").substr(0, max_reason_bytes);
+    veto.reason = utf8_prefix(text_in(body, "reason"), max_reason_bytes);
     if (veto.reason.empty()) veto.reason = sent.to + " has refused this";
     if (const auto call = calls_.find(sent.id); call != calls_.end()) {
         call->second->answer = JSONResponse::error({409, "vetoed"}, veto.reason);
@@ -567,6 +570,7 @@ std::optional<Message> CoordinatorService::read_answer(const Message& sent, Resp
     if (is_vote) {
         Message refusal = answer_to(sent, MessageType::vote_abort);
         refusal.reason = text_in(small_object(response), "error");
+        response.headers.remove(final_header);  // another coordinator may get the vote
         // The record owner answers with success when it has done the same request before.
         if (!is_record_owner && is_success(response.status))
             response = JSONResponse::error(409, refusal.reason);

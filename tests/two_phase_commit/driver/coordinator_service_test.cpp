@@ -216,6 +216,27 @@ TEST_CASE("an added participant whose response is no vote is named, and not left
     }
 }
 
+TEST_CASE("a long reason of a veto is cut between two characters") {
+    WithAdded test;
+    const auto answer = test.close();
+    std::string reason;
+    while (reason.size() < 1'200) reason += "象";
+    test.fraud.answer(200, json_text(json{{"vote", "abort"}, {"reason", reason}}));
+    CHECK(parse_json(answer->body())["error"] == reason.substr(0, 999));
+}
+
+TEST_CASE("a wrong answer counts as silence until the next vote, and a missing one for a while") {
+    constexpr std::int64_t hour_us = 3'600'000'000;
+    SilenceWatch watch;
+    watch.note_vote("slow", false, 0);
+    watch.note_wrong_answer("wrong");
+    watch.note_probe("wrong", true);
+    CHECK(watch.silent(1) == std::vector<std::string>{"slow", "wrong"});
+    CHECK(watch.silent(hour_us) == std::vector<std::string>{"wrong"});
+    watch.note_vote("wrong", true, hour_us);
+    CHECK(watch.silent(hour_us).empty());
+}
+
 TEST_CASE("an invalid request and a request without the cluster's secret are refused") {
     Setup test;
     const Headers house{{caller_header, "house"}};

@@ -1,6 +1,7 @@
 #include <utility>
 
 #include "common/base/json.h"
+#include "common/base/utf8.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/transactions/ballot_box.h"
@@ -142,7 +143,7 @@ class TransactionsHandler : public JSONRequestHandler {
         AbortTransaction abort;
         abort.transaction = read_transaction_id(member(object, "transaction_id"));
         abort.reason =
-            text_member(object, "reason").substr(0, limits::max_transaction_reason_bytes);
+            utf8_prefix(text_member(object, "reason"), limits::max_transaction_reason_bytes);
         abort.refused_by =
             text_member(object, "refused_by").substr(0, limits::max_transaction_id_bytes);
         abort.agreed = read_names(object, "agreed");

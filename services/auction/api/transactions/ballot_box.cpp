@@ -6,6 +6,8 @@
 
 #include "common/base/bytes.h"
 #include "common/base/json.h"
+#include "common/base/utf8.h"
+#include "common/http/client/cluster_service_client.h"
 #include "common/http/client/forwarding.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/transactions/voted_action.h"
@@ -69,6 +71,14 @@ Response not_begun() {
     return JSONResponse::unavailable("the transaction cannot begin yet, try again");
 }
 
+// Every node would give this response.
+Response lacks_participant(const std::string& name, const std::string& coordinator) {
+    Response response = JSONResponse::unavailable(
+        name + " must vote, but is not in the PARTICIPANTS of " + coordinator);
+    response.headers.set(final_header, "1");
+    return response;
+}
+
 // The response to a commit whose transaction is aborted. `refusal` is that of the write's route.
 Response as_abort(Response refusal) {
     const auto code = refusal.headers.find(error_header);
@@ -114,9 +124,7 @@ Task<Response> BallotBox::vote(JSONRequest message, Ballot ballot, std::int64_t 
     if (error != SubmitError::none) co_return answer_for(error);
     for (const std::string& name : added_participants(house_.live().book())) {
         if (std::ranges::count(ballot.participants, name) > 0) continue;
-        co_return JSONResponse::unavailable(name +
-                                            " must vote, but is not in the PARTICIPANTS of " +
-                                            text_member(message.object(), "coordinator"));
+        co_return lacks_participant(name, text_member(message.object(), "coordinator"));
     }
     const auto vote = std::make_shared<Vote>();
     vote->has_added_participants = message.object().at("transaction").value("needs_action", false);
@@ -182,7 +190,7 @@ Task<Response> BallotBox::commit(JSONRequest message) {
     if (decided(ballot.transaction) == nullptr) {
         if (response.status >= 500) co_return response;
         std::string reason = text_member(try_parse_json(response.body), "error");
-        reason = reason.substr(0, limits::max_transaction_reason_bytes);
+        reason = utf8_prefix(std::move(reason), limits::max_transaction_reason_bytes);
         if (response.status < 300) reason = no_change_reason;
         AbortTransaction abort{ballot.transaction, std::move(reason), own_participant_name,
                                ballot.participants, ballot};
