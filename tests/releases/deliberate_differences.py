@@ -30,6 +30,10 @@ DELIBERATE = [
                r"gateway (GET /api/sales/ID/invoices/\d+|POST \S+/delivery/parcels) json\.invoice\."
                r"(number: was None, is \d+|needs_issue: was True, is False|"
                r"documents: had 0 elements, has 1)$", oldest="0.4"),
+    # The recorded payment is confirmed.
+    Deliberate("0.8", "Paid bills of a closed sale",
+               r"gateway GET /api/(restore json\.waiting_mails|outbox json\.(mails|waiting)): "
+               r"(was 7, is 8|had 7 elements, has 8)$", oldest="0.7"),
     # A discount of 1 lowers the total by 1.00 instead of 1.03.
     *(Deliberate("0.8", "Discounts on the whole bill",
                  r"gateway POST /api/sales/ID/invoices/\d+/(lines|issue) json\.invoice\." + change,

@@ -141,7 +141,6 @@ scenario('a sign-in mail has the language of the page', async (dashboard) => {
   const { page } = dashboard;
   await dashboard.go('#/in');
   await page.getByLabel('E-Mail-Adresse').fill('gerda@example.org');
-  await page.getByRole('textbox', { name: 'Ihr Name' }).fill('Gerda');
   await button(page, 'Code senden').click();
   await eventually(() => assert.match(mails.subjects('gerda@example.org')[0], /anmeld/i));
 }, { live: false, contextOptions: { locale: 'de-DE' } });

@@ -235,6 +235,11 @@ class Walk(SystemTest):
         self.walk("POST", bulk, 200, bids, **one)
         self.walk("POST", bulk, 409, bids, **one)
         self.walk("POST", bulk, 409, bids, **rules)
+        stepped = self.walk("POST", "/api/auctions", 201, {
+            "name": "Clock", "starting_bid": 10, "increments": 5, "bids_on_steps": True})
+        between = {"bidder": "ann", "amount": 17}
+        for route, body in ((bid, between), (bulk, {"bids": [between]})):
+            self.walk("POST", route, 409, body, auction_id=stepped.json["auction"]["id"])
         for refused in ({}, {"bids": [{}] * 1001}):
             self.walk("POST", bulk, 400, refused, **one)
         self.walk("POST", "/api/auctions/{auction_id}/retract", 200, {"bidder": "bob"}, **rules)
@@ -333,7 +338,7 @@ class Walk(SystemTest):
     def walk_sales(self) -> None:
         one, lot = "/api/sales/{sale_id}", "/api/auctions/{auction_id}"
         defaults = {"format": "english", "increments": 5, "proxy": True, "retractions": False,
-                    "buy_now_policy": "always",
+                    "buy_now_policy": "always", "bids_on_steps": True,
                     "soft_close": {"window_seconds": 5, "extension_seconds": 5}}
         made = self.walk("POST", "/api/sales", 201, {
             "name": "Trial", "currency": "GBP", "rehearsal": True, "terms": "Pay.", "defaults": defaults})
@@ -510,6 +515,7 @@ class Walk(SystemTest):
                           {"kind": "discount", "auction_id": lot, **discount},
                           sale_id=sale, account=self.operator.number)
             self.walk("GET", "/api/sales/{sale_id}/statements", 200, sale_id=sale)
+            self.walk("GET", "/api/sales/{sale_id}/report", 200, sale_id=sale)
 
     def walk_delivery(self) -> None:
         made = self.walk("POST", "/api/sales", 201,

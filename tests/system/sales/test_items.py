@@ -196,9 +196,11 @@ class Orders(ItemsTest):
             path = invoice_path(self.gala, buyer)
             gift = sum(add_line(buyer) for _ in range(chance.randint(1, 5)))
             discount = amount()
-            if discount < self.invoice(path)["total"] and chance.random() < 0.5:
+            before = self.invoice(path)
+            if discount < before["total"] and chance.random() < 0.5:
                 self.ask("POST", path + "/lines", {"kind": "discount", "amount": float(discount)})
-                gift = max(gift - discount, 0)
+                tax = Decimal(str(before["tax"])) - Decimal(str(self.invoice(path)["tax"]))
+                gift = max(gift - (discount - tax), 0)
             self.assert_has(self.ask("GET", path + "/gift_receipt", None, 409), code="not_settled")
             self.pay(path, self.invoice(path)["balance"])
             receipt = self.ask("GET", path + "/gift_receipt", headers=buyer.headers)["gift_receipt"]
