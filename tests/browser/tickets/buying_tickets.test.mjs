@@ -84,6 +84,7 @@ async function nameCompanion(sam) {
  * @param {Visitor} sam
  */
 async function scanAndAdmit(gala, sam) {
+  await sam.page.evaluate(() => window.scrollTo(0, 0)); // the masthead can cover the code
   const input = await sam.part('.ticket-card').screenshot();
   const address = String(execFileSync('zbarimg', ['-q', '--raw', '--nodbus', 'png:-'], { input }));
   const clerk = await gala.visit('Cleo', 'clerk', new URL(address).hash);
