@@ -63,6 +63,34 @@ scenario('a bid that was not placed is said to be so, and cannot arrive later',
     await expectText(dashboard.bidStatus, 'Accepted. You lead at $20.');
   });
 
+scenario('a phone shows that the result of a bid is not known', async (dashboard, gavel) => {
+  const { page, bidStatus } = dashboard;
+  await openLot(dashboard, gavel);
+  await dashboard.bid(dashboard.sale, 'ann', '15');
+  await expectText(bidStatus, 'Accepted. You lead at $15.');
+  await page.setViewportSize({ width: 390, height: 480 });
+  const { id } = await gavel.createAuction(
+    { name: 'A title that fills a phone '.repeat(7), starting_bid: 20, increments: 1 });
+  await dashboard.go(`#/auctions/${id}`);
+  const isInView = () => bidStatus.evaluate((line) => {
+    const { x, y, height } = line.getBoundingClientRect();
+    return document.elementFromPoint(x + 1, y + height / 2) === line;
+  });
+  const reconnect = await loseAnswers(page, '**/bid', { arrives: true });
+  let wasInView;
+  await page.route('**/bid', async (route) => {
+    await page.evaluate(() => scrollTo(0, 0));
+    wasInView = await isInView();
+    await route.fallback();
+  }, { times: 1 });
+  await page.getByRole('button', { name: 'Bid $20' }).click();
+  await expectText(bidStatus, NOT_KNOWN);
+  assert.equal(wasInView, false);
+  await eventually(async () => assert.ok(await isInView()));
+  await reconnect();
+  await expectText(bidStatus, 'Accepted. You lead at $20.');
+});
+
 scenario('a bid whose answers were lost is confirmed', async (dashboard, gavel) => {
   await openLot(dashboard, gavel);
   const reconnect = await loseAnswers(dashboard.page, '**/bid', { arrives: true });

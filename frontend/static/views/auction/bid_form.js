@@ -417,6 +417,11 @@ export class BidForm {
 
   async #send(bid, fees) {
     const wait = (words) => this.#setResult(() => ({ words, outcome: 'waiting' }));
+    const onRetry = (words) => {
+      const isNews = words !== this.#status.textContent;
+      wait(words);
+      if (isNews) this.#status.scrollIntoView({ block: 'nearest' });
+    };
     const hadFocus = [this.main, this.root].some((node) => node.contains(document.activeElement));
     this.#isSending = true;
     this.root.setAttribute('aria-busy', 'true');
@@ -424,7 +429,7 @@ export class BidForm {
     const sentAt = this.#model.clock.now();
     try {
       const { accepted, resultFor } = await sendBid(
-        this.#auctionId, bid, this.#model.identity, () => this.#latest, wait,
+        this.#auctionId, bid, this.#model.identity, () => this.#latest, onRetry,
         () => requireFees(fees, this.#latest, this.#model));
       if (accepted) this.#finish(bid, sentAt);
       this.#setResult(resultFor);
