@@ -77,6 +77,7 @@ declare module '*/send_bid.js' {
     accepted: boolean; isTooLow?: boolean;
     resultFor(lot: Lot): { words: string; outcome: string };
   }>;
+  function offStepWords(error: { answer?: unknown }, currency: Lot['currency']): string;
 }
 
 declare module '*/event_words.js' {

@@ -112,5 +112,14 @@ test('at the desk', async (t) => {
     await desk.type('3\nPriya Shah\n100\n3\nSam\n120\n');
     await desk.shows('.desk-entries', 'Sam Roy', 'Priya Shah');
   });
+
+  await t.test('an amount between two steps is refused with those steps', async () => {
+    await operator.createAuction({
+      sale_id: sale.id, name: 'Bicycle', starting_bid: 60, increments: 5, bids_on_steps: true,
+    });
+    await begin();
+    await desk.type('4\n101\n63\n');
+    await desk.shows('#desk-form', 'Bid €60 or €65.');
+  });
   assert.deepEqual(room.problems, []);
 });

@@ -49,8 +49,7 @@ export async function sendBid(auctionId, bid, identity, current, onRetry, check 
       return { accepted: false, resultFor: refused(texts.bid.notPlaced({ amount })) };
     }
     if (error.code === 'off_step') {
-      const steps = [error.answer?.step_below, error.answer?.step_above].filter(Boolean);
-      return { accepted: false, resultFor: refused(stepsInWords(steps, current().currency)) };
+      return { accepted: false, resultFor: refused(offStepWords(error, current().currency)) };
     }
     if (NOT_OF_PRICE.includes(error.code)) {
       const resultFor = error.code === 'over_limit' ? overLimit(error, bid, identity, current())
@@ -167,6 +166,11 @@ function refusalByRules(error, { dutch }) {
   return (auction) => ({
     words: texts.bid.tooLow({ least: leastBidInWords(auction, least) }), outcome: 'refused',
   });
+}
+
+// error: a refusal with the code `off_step`.
+export function offStepWords({ answer }, currency) {
+  return stepsInWords([answer?.step_below, answer?.step_above].filter(Boolean), currency);
 }
 
 // steps: the valid amounts next to a bid that lies between two steps.

@@ -13,6 +13,7 @@ import { displayName } from '../../state/account_names.js';
 import { isOpen, isSold, lotNumberOf, readAuction } from '../../state/auction.js';
 import { isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
+import { offStepWords } from '../auction/send_bid.js';
 import { award } from '../corrections/award.js';
 import { lotWords, standingWords } from '../corrections/lot_words.js';
 
@@ -134,6 +135,7 @@ async function bid({ lot, bidder, amount }, onRetry) {
       error.message = texts.bid.tooLow(
         { least: texts.bid.atLeast({ amount: formatMoney(least, lot.currency) }) });
     }
+    if (isRefusal(error, 'off_step')) error.message = offStepWords(error, lot.currency);
     throw error;
   }
 }
