@@ -73,6 +73,16 @@ test('the guest list', async (t) => {
     await expectEntry('Dee', { limit: 500 });
   });
 
+  await t.test('a guest whose account is deleted is no longer selected', async () => {
+    const kim = await room.operator.invite('Kim', 0);
+    await change(kim, {});
+    await desk.shows('.guest-table', 'Kim');
+    await desk.press('Select all');
+    await desk.shows('.guest-jobs', '7 guests selected');
+    await room.operator.request('DELETE', `/api/accounts/${kim.number}`, {});
+    await desk.shows('.guest-jobs', '6 guests selected');
+  });
+
   await t.test('a press and the focus survive another desk’s change to the row', async () => {
     for (const name of ['Hal', 'Ida', 'Jo']) {
       guests[name] = await room.operator.invite(name, 0);

@@ -29,7 +29,7 @@ import { checkInRow } from './row_check_in.js';
 /** @typedef {import('../../connection/guests.js').Guest} Guest */
 /**
  * @typedef {Awaited<ReturnType<typeof readGuestPage>>
- *   & {unsent?: Api.UnsentMails | null}} GuestPage
+ *   & {unsent?: Api.UnsentMails | null, isWhole?: boolean}} GuestPage
  */
 
 export class GuestsPage {
@@ -144,12 +144,19 @@ export class GuestsPage {
     const page = await readGuestPage(saleId, query);
     const mayBeElsewhere = page.guests.length === 0 && /\D/.test(this.#search.value.trim());
     if (mayBeElsewhere) return readGuestPage(saleId, { ...query, all: 1 });
-    if (!page.guests.some(({ invited }) => invited)) return page;
-    return { ...page, unsent: await orNull(readUnsentMails(saleId)) };
+    const isWhole = !('q' in query) && page.guests.length < GUESTS_SHOWN;
+    if (!page.guests.some(({ invited }) => invited)) return { ...page, isWhole };
+    return { ...page, isWhole, unsent: await orNull(readUnsentMails(saleId)) };
   }
 
   /** @param {GuestPage} page */
   #show(page) {
+    if (page.isWhole) { // whoever has left the list is no longer chosen
+      const listed = new Set(page.guests.map(({ number }) => number));
+      for (const { number } of this.#page?.guests ?? []) {
+        if (!listed.has(number)) this.#table.chosen.delete(number);
+      }
+    }
     this.#page = { ...page, guests: inOrder(page.guests) };
     setText(this.#counts, countWords(page, Boolean(this.#sale.sale?.ticket_count)));
     this.draw();
