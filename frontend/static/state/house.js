@@ -23,6 +23,11 @@ export class House {
     return this.#profile[name] !== '' || this.#profile.left_out.includes(name);
   }
 
+  // False if the profile says nothing about how to pay a bill.
+  get tellsHowToPay() {
+    return ['payment', 'iban', 'payment_link'].some((name) => this.has(name));
+  }
+
   // listener() is called after any change.
   listen(listener) {
     this.#listeners.add(listener);

@@ -27,6 +27,7 @@ declare module '*/house.js' {
     readonly profile: Profile;
     readonly name: string;
     readonly currency: string | null;
+    readonly tellsHowToPay: boolean;
     has(name: keyof Profile): boolean;
     listen(listener: () => void): void;
   }

@@ -60,6 +60,7 @@ test('a guest with a bid, and then with a debt, learns why her account stays', a
   await guest.inspect('own-deletion-refused');
   await panel.getByRole('link', { name: 'See the bill' }).click();
   await expectText(guest.page.locator('.own-paper'), /Clock/);
+  await expectText(guest.page.locator('.own-paper'), /ask the house how you can pay/);
   assert.equal((await account()).state, 'active');
 });
 

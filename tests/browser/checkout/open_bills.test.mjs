@@ -7,6 +7,7 @@ import { settleOpenBills } from '../harness/checkout_page.mjs';
 import { eventually, expectCount, expectEqual } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { openCardRoom } from '../houses/card_room.mjs';
+import { GalaRoom } from '../houses/gala_room.mjs';
 import { MailServer } from '../servers/mail_server.mjs';
 
 const { browser } = scenarios({ launch: () => ({ dispose() {} }) });
@@ -63,7 +64,7 @@ test('the open bills', async (t) => {
   });
 
   await t.test('are settled with one confirmation, and each guest gets one mail', async () => {
-    await settleOpenBills(otto, 'Charge 1 saved card: €400 · Mail 2 bills with a link to pay: €500');
+    await settleOpenBills(otto, 'Charge 1 saved card: €400 · Mail 2 bills: €500');
     await otto.shows('.open-bills', '2 bills were mailed in the last 24 hours', 'Charged: 1 card');
     await otto.shows('.party-list', 'To pay 3', 'Cai', 'Mailed');
     await expectCount(otto.page.getByRole('button', { name: 'Review' }), 0);
@@ -75,7 +76,7 @@ test('the open bills', async (t) => {
   });
 
   await t.test('are not mailed again from a preview that was open meanwhile', async () => {
-    await cleo.confirm('Mail 2 bills with a link to pay: €500');
+    await cleo.confirm('Mail 2 bills: €500');
     await cleo.shows('.open-bills', '2 bills were changed or mailed meanwhile');
   });
 
@@ -92,10 +93,11 @@ test('the open bills', async (t) => {
     await mails.start({ refuses: true });
     await room.operator.request('POST', '/api/settlement/reminders', { accounts: [cai.number] });
     await otto.shows('.party-list', 'Cai', 'Not delivered');
+    await otto.shows('.open-bills', 'Gavel has begun to mail 2 bills. The list shows the result.');
     await otto.shows('.open-bills', 'Mail 1 bill', '€200', '1 bill was mailed');
     await otto.inspect('open-bills-refused');
     await mails.start();
-    await settleOpenBills(otto, 'Mail 1 bill with a link to pay: €200');
+    await settleOpenBills(otto, 'Mail 1 bill: €200');
     await otto.shows('.open-bills', '2 bills were mailed');
   });
 
@@ -116,5 +118,24 @@ test('the open bills', async (t) => {
     assert.ok(rows.length >= 6);
     for (const [label, amount] of rows) assert.ok(label.width >= 140 && amount.right <= 320);
   });
+  assert.deepEqual(room.problems, []);
+});
+
+test('the desk is warned while the mails would name no way to pay', async (t) => {
+  const mails = await MailServer.launch();
+  const room = await GalaRoom.open(t, browser(), 'en-GB', { MAIL_URL: mails.url });
+  t.after(() => mails.close());
+  await room.api('POST', 'items', { name: 'Roof' });
+  await room.api('POST', 'open', {});
+  const ann = await room.operator.invite('Ann', null);
+  await room.operator.request('PUT', `/api/accounts/${ann.number}/email`,
+    { email: 'ann@example.org' });
+  await room.api('POST', 'items/1/orders', { bidder: `#${ann.number}`, amount: 40 });
+  const otto = await room.visit('Otto', 'operator', `#/operators/sales/${room.sale.id}/checkout`);
+  await otto.shows('.open-bills', 'Mail 1 bill', 'The mails will not say how to pay');
+  await room.operator.request('PUT', '/api/house', { payment: 'Pay at the school office.' });
+  await otto.page.reload();
+  await otto.shows('.open-bills', 'Mail 1 bill');
+  await expectCount(otto.part('.open-bills .party-notes li'), 0);
   assert.deepEqual(room.problems, []);
 });

@@ -97,6 +97,7 @@ scenario('operators see why a mail has failed, and send it again', async (dashbo
   await expectText(headline(dashboard), 'The mail server does not take mails.');
   await expectText(page.locator('.mail-reason'), /\w/);
   await expectText(rows, /Waiting\s+Won: Lamp/);
+  await expectCount(status(dashboard, 'has started another attempt'), 1);
 
   await mails.start();
   await button(page, 'Send a test mail').click();

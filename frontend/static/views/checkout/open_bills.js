@@ -136,7 +136,7 @@ export class OpenBills {
   }
 
   #drawSteps() {
-    const { identity } = this.#model;
+    const { identity, house } = this.#model;
     const { due = [], restore } = this.#preview.data ?? {};
     const mayCharge = identity.isOperator && restore === undefined;
     this.#charge.draw(this.#stepsOf('charge'), mayCharge);
@@ -148,6 +148,8 @@ export class OpenBills {
     this.#notes.replaceChildren(...[
       this.#cards.data?.failing && texts.charging.failing,
       this.#unsent.data?.status === 'off' && texts.mails.off,
+      !this.#mail.root.hidden && !this.#sale?.takes_cards && !house.tellsHowToPay
+        && texts.charging.noWayToPay,
       restore?.searching && texts.charging.searching,
       restore?.confirmed === false && texts.charging.afterRestore,
       !identity.isOperator && !this.#charge.root.hidden && texts.charging.onlyOperators,

@@ -208,14 +208,17 @@ export class OwnPapers {
     const codes = this.#codes.get(invoice) ?? [];
     const href = codes.find(({ kind, text }) => kind === 'link' && /^https:/.test(text))?.text;
     const sum = moneyOf(invoice.balance, invoice.currency);
+    const { house } = this.#model;
     return [
+      ...textBlock(invoice.pay_by_card || invoice.will_be_charged || house.tellsHowToPay ? ''
+        : texts.mine.askHowToPay),
       href === undefined ? '' : element('a', {
         className: 'button button-primary', href, target: '_blank', rel: 'noopener noreferrer',
         textContent: texts.invoice.payOnline({ amount: sum }),
       }),
       ...codes.filter(({ kind }) => kind === 'epc').map(codeFigure),
       factList([
-        ...bankFacts(invoice.rehearsal ? null : this.#model.house.profile),
+        ...bankFacts(invoice.rehearsal ? null : house.profile),
         [texts.invoice.reference, invoice.reference],
       ]),
     ];
