@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/base/json.h"
+#include "services/accounts/mails/bill_text.h"
 #include "services/accounts/mails/event_mails.h"
 
 namespace gavel::accounts {
@@ -93,6 +94,14 @@ TEST_CASE("a bill is a table in HTML, and has a line for each row in plain text"
           "Paid in this sale|€100.00\nOpen balance|€19.00\n");
     CHECK(mail.text.find("Lot 4, <td>: €100.00 (tax 19 %)\nTax 19 % on €100.00: €19.00\n"
                          "Total: €119.00\n") != std::string::npos);
+}
+
+TEST_CASE("a discount on a premium is told apart from one on its lot") {
+    nlohmann::json line =
+        parse_json(R"({"kind": "discount", "text": "1. Vase", "reduces": {"auction_id": "1"}})");
+    CHECK(line_text(head_for("en"), line) == "Discount, 1. Vase");
+    line["reduces"]["premium"] = true;
+    CHECK(line_text(head_for("en"), line) == "Discount on the premium, 1. Vase");
 }
 
 TEST_CASE("a gift receipt has two columns, and does not call a price without tax a payment") {

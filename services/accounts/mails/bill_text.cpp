@@ -102,6 +102,9 @@ std::string line_text(const Letterhead& head, const nlohmann::json& line) {
                text;
     }
     if (kind == "premium") return head.say("line.premium", {{"number", number}}) + text;
+    if (line.contains("reduces") && line["reduces"].contains("premium")) {
+        return head.say("line.premiumDiscount") + text;
+    }
     return head.say("line.kind", {{"kind", kind}}) + text;
 }
 
