@@ -1,10 +1,25 @@
 # One image for all services: the build argument SERVICE picks which one runs. It comes last, so
 # that the images of all services share every layer and are built once.
 
-FROM debian:bookworm-slim AS build
+# Debian's GCC and CMake are too old. Each gets its own folder, so that the compiler does not find
+# the libraries that CMake brings.
+FROM mambaorg/micromamba:2 AS downloads
+USER root
+RUN micromamba create --yes --quiet --channel conda-forge --prefix /opt/gcc gxx=16 \
+    && micromamba create --yes --quiet --channel conda-forge --prefix /opt/cmake cmake=4.4
+
+FROM debian:bookworm-slim AS tools
+COPY --from=downloads /opt/gcc /opt/gcc
+COPY --from=downloads /opt/cmake /opt/cmake
+RUN ln -s /opt/gcc/bin/g++ /opt/gcc/bin/ar /opt/gcc/bin/ranlib /opt/gcc/bin/strip \
+    /opt/cmake/bin/cmake /opt/cmake/bin/ctest /usr/local/bin/
+# With this option, the compiler uses Debian's headers and libraries.
+ENV CXXFLAGS=--sysroot=/
+
+FROM tools AS build
 WORKDIR /gavel
 COPY scripts/common.bash scripts/run scripts/
-RUN scripts/run --install-only
+RUN scripts/run --install-only && bash -ec '. scripts/common.bash; install_packages patchelf'
 COPY . .
 # Without link-time optimization, the image is built sooner and accepts fewer bids a second.
 ARG LTO=on
@@ -12,7 +27,7 @@ RUN case "$LTO" in \
         on) scripts/package --build-only && install -D build/package/gavel build/run/gavel ;; \
         off) scripts/run --build-only ;; \
         *) echo "LTO must be on or off, not $LTO" >&2 && false ;; \
-    esac && strip build/run/gavel
+    esac && bash -ec '. scripts/common.bash; install_executable build/run/gavel /built'
 
 FROM debian:bookworm-slim
 # A new volume takes its owner from the folder on which it is first mounted, so all of those exist.
@@ -28,7 +43,7 @@ RUN apt-get update \
         /volumes/raft_node_1 /volumes/raft_node_2 /volumes/raft_node_3 /volumes/raft_node_4 \
         /volumes/raft_node_5 /volumes/auction_service /volumes/accounts_service \
         /volumes/history_service /volumes/notifier_service /volumes/backup_service
-COPY --from=build /gavel/build/run/gavel /usr/local/bin/gavel
+COPY --from=build /built /usr/local
 USER gavel
 WORKDIR /data
 VOLUME /data

@@ -7,7 +7,7 @@ gavel_library(gavel_log NORMAL FOLDER log LINKS gavel_runtime)
 gavel_library(gavel_logging LIGHT FOLDER logging LINKS gavel_base spdlog::spdlog)
 gavel_library(gavel_metrics NORMAL FOLDER metrics LINKS PkgConfig::prometheus)
 gavel_library(gavel_storage NORMAL FOLDER storage
-  LINKS gavel_base gavel_logging SQLite::SQLite3 PkgConfig::zstd)
+  LINKS gavel_base gavel_logging SQLite3::SQLite3 PkgConfig::zstd)
 gavel_library(gavel_http FULL FOLDER http http/routing http/tracing
   LINKS gavel_base gavel_logging gavel_metrics gavel_runtime ZLIB::ZLIB PkgConfig::libdeflate)
 gavel_library(gavel_texts LIGHT FOLDER texts LINKS gavel_http PkgConfig::icu)

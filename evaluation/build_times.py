@@ -56,7 +56,7 @@ def timed(work: Callable[[], object]) -> Times:
 
 def slowness() -> float:
     """The factor for the limits on this machine; at least 1."""
-    command = '. scripts/common.bash; "$(release_compiler)" -std=c++20 -O2 -c -x c++ -o /dev/null -'
+    command = '. scripts/common.bash; "$(release_compiler)" -std=c++23 -O2 -c -x c++ -o /dev/null -'
 
     def compile_reference() -> None:
         subprocess.run(["bash", "-c", command], cwd=ROOT, input=REFERENCE, text=True, check=True,

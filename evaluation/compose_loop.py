@@ -44,8 +44,9 @@ def compose_command() -> list[str]:
 
 def write_project(executable: str, folder: Path) -> None:
     stage = "FROM " + (ROOT / "Dockerfile").read_text(encoding="utf-8").rpartition("\nFROM ")[2]
-    (folder / "Dockerfile").write_text(BUILT_EXECUTABLE.sub("gavel", stage), encoding="utf-8")
-    subprocess.run(["strip", "-o", str(folder / "gavel"), executable], check=True)
+    (folder / "Dockerfile").write_text(BUILT_EXECUTABLE.sub("built", stage), encoding="utf-8")
+    subprocess.run(["bash", "-ec", '. "$0"; install_executable "$@"', ROOT / "scripts/common.bash",
+                    executable, folder / "built"], check=True)
     # An older executable may lack a service, whose restarts would disturb the measurement.
     project = (ROOT / "docker-compose.yml").read_text(encoding="utf-8")
     project = project.replace(",${ADDED_PARTICIPANTS:-}", "")  # release 0.7 refuses the comma

@@ -4,16 +4,15 @@
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 release_build=$root/build/release  # one set of objects for running and testing
 package_build=$root/build/package  # with link-time optimization
-clang_version=19                   # Debian 12 and 13 both have it
-cmake_version=3.25                 # the minimum in CMakeLists.txt
-compiler_megabytes=650             # the most that one compiler takes
+gcc_version=16                     # the minimum in scripts/cmake/compiler.cmake
+cmake_version=4.4                  # the minimum in CMakeLists.txt
+node_version=26                    # the minimum in each package.json
+clang_version=22                   # for the address sanitizer, the fuzzers and clang-tidy
+compiler_megabytes=1200            # the most that one compiler takes
 proc=/proc cgroup=/sys/fs/cgroup   # a test replaces these
 
 # Debian packages. COMMAND:PACKAGE is installed only if there is no COMMAND on the PATH.
-compiler_packages=("clang-$clang_version" "lld-$clang_version")
-[[ -z ${CXX-} ]] || compiler_packages=()
-build_packages=("${compiler_packages[@]}" ccache:ccache cmake:cmake ninja:ninja-build
-    pkg-config:pkg-config libcli11-dev
+build_packages=(ccache:ccache ninja:ninja-build mold:mold pkg-config:pkg-config libc6-dev libcli11-dev
     libcpp-httplib-dev nlohmann-json3-dev libspdlog-dev libsqlite3-dev libssl-dev libqrencode-dev
     libcctz-dev tzdata libcurl4-openssl-dev libdeflate-dev libpq-dev libutf8proc-dev libzstd-dev zlib1g-dev
     libicu-dev libarchive-dev esbuild cmark-gfm prometheus-cpp-dev libgoogle-perftools-dev
@@ -21,14 +20,13 @@ build_packages=("${compiler_packages[@]}" ccache:ccache cmake:cmake ninja:ninja-
 # Gavel builds without these, so it is no error if apt does not have them.
 optional_packages=(libgoogle-perftools-dev)
 run_packages=(restic:restic)  # for the off-site copy; Gavel runs without it until one is set up
-packaging_packages=(git:git dh:debhelper help2man:help2man)
+packaging_packages=(git:git dh:debhelper help2man:help2man patchelf:patchelf)
 test_packages=("${build_packages[@]}" "${packaging_packages[@]}" doctest-dev
     restic  # the package under test depends on Debian's
     openssh-sftp-server  # an off-site copy at an sftp: address
     ip:iproute2 mount:mount jq:jq python3-jsonschema python3-aiosmtpd curl:curl
     systemctl:systemd libfaketime openssl:openssl python3-icalendar zbarimg:zbar-tools)
-browser_packages=(node:nodejs npm:npm chromium-headless-shell:chromium-headless-shell
-    pdftotext:poppler-utils)
+browser_packages=(chromium-headless-shell:chromium-headless-shell pdftotext:poppler-utils)
 # For the campaign "browsers". WebKit has no headless mode, so it needs an X server.
 other_browser_packages=(WebKitWebDriver:webkit2gtk-driver firefox-esr:firefox-esr Xvfb:xvfb)
 clang_packages=("clang-$clang_version" "libclang-rt-$clang_version-dev")
@@ -38,9 +36,9 @@ clang_packages=("clang-$clang_version" "libclang-rt-$clang_version-dev")
 server_packages=(nginx:nginx libnginx-mod-nchan caddy:caddy haproxy:haproxy prometheus:prometheus
     postgresql pgbouncer patroni:patroni etcd:etcd-server redis-server:redis-server pebble:pebble)
 lint_packages=(git:git python3:python3 clang-format:clang-format shellcheck:shellcheck
-    flake8:flake8 mypy:mypy node:nodejs npm:npm ca-certificates
+    flake8:flake8 mypy:mypy ca-certificates
     python3-aiosmtpd)  # mypy reads the modules that evaluation/ imports
-tidy_packages=("${build_packages[@]}" doctest-dev clang-tidy-22)  # see scripts/linters/tidy
+tidy_packages=("${build_packages[@]}" doctest-dev "clang-tidy-$clang_version")  # see scripts/linters/tidy
 
 die() {
     echo "$(basename "$0"): $*" >&2
@@ -74,66 +72,44 @@ has_apt() {
     command -v dpkg-query >/dev/null && command -v apt-get >/dev/null
 }
 
-# offered_version PACKAGE: prints the version that apt would install, or nothing if its lists have none.
-offered_version() {
-    has_apt || return 0
-    LC_ALL=C apt-cache policy "^$1\$" | sed -En 's/^ *Candidate: ([0-9]+:)?([0-9.]+).*/\2/p' || true
-}
-
-# version_of COMMAND: prints nothing if there is no such command.
+# version_of COMMAND: the first version in its --version, or nothing if there is no such command.
 version_of() {
-    "$1" --version 2>/dev/null | sed -n '1s/.*version \([0-9.]*\).*/\1/p' || true
+    [[ $("$1" --version 2>/dev/null) =~ [\ v]([0-9]+(\.[0-9]+)+) ]] && echo "${BASH_REMATCH[1]}" || true
 }
 
-# is_at_least VERSION MINIMUM
-is_at_least() {
-    printf '%s\n' "$2" "$1" | sort -C -V
+# lack_of NAME COMMAND MINIMUM: prints a line if the command is missing or older.
+lack_of() {
+    local found
+    found=$(version_of "$2")
+    printf '%s\n' "$3" "$found" | sort -C -V || echo "  $1 $3 or later${found:+ (found only $found)}"
 }
 
-available_cmake_version() {
-    if command -v cmake >/dev/null; then version_of cmake; else offered_version cmake; fi
-}
-
-is_clang_available() {
-    if has_apt; then
-        is_installed "clang-$clang_version" || [[ -n $(offered_version "clang-$clang_version") ]]
-    else
-        is_at_least "$(version_of "$(clang_compiler)")" "$clang_version"
-    fi
-}
-
-# require_toolchain ENTRY...: if these are the packages of a build, exits unless its compiler and CMake
-# are installed or in apt's lists. A system without apt may try its own compiler.
+# Debian's packages of these tools are too old, so the scripts check them instead of installing them.
+# CMake checks a compiler that CXX names.
 require_toolchain() {
-    [[ " $* " == *" cmake:cmake "* ]] || return 0
-    local lacking=() found
-    if [[ " $* " == *" clang-$clang_version "* ]] && ! is_clang_available; then
-        if ! has_apt && command -v "$(release_compiler)" >/dev/null; then
-            echo "$(basename "$0"): this system lacks clang $clang_version, so Gavel is compiled with" \
-                "$(release_compiler). If that fails, use Docker: docker compose up" >&2
-        else
-            lacking+=("clang $clang_version (to try another C++20 compiler, set CXX, as in CXX=g++)")
-        fi
-    fi
-    found=$(available_cmake_version)
-    is_at_least "$found" "$cmake_version" ||
-        lacking+=("CMake $cmake_version or later${found:+ (found only $found)}")
-    [[ ${#lacking[@]} -eq 0 ]] || die "cannot compile Gavel, because this system lacks:
-$(printf '  %s\n' "${lacking[@]}")
-Use Debian 12 or 13, or run Gavel in Docker (docs/organisers/installing.md#docker):
+    local lacking
+    lacking=$(
+        [[ -n ${CXX-} ]] || lack_of GCC g++ "$gcc_version"
+        lack_of CMake cmake "$cmake_version"
+    )
+    [[ -z $lacking ]] || die "cannot compile Gavel, because the PATH lacks:
+$lacking
+See docs/organisers/installing.md#which-systems-work, or run Gavel in Docker:
   docker compose up"
+}
+
+require_node() {
+    local lacking
+    lacking=$(lack_of Node.js node "$node_version")
+    [[ -z $lacking ]] || die "the tests and linters cannot run, because the PATH lacks:
+$lacking"
 }
 
 # install_packages ENTRY...: installs missing packages with apt-get. If the packages are those of a
 # build that cannot succeed on this system, it exits and installs nothing.
 install_packages() {
-    # Before apt's lists are updated, only an old CMake is certain: they may be empty, or be from before
-    # Debian 12 added this clang.
-    local cmake_found
-    cmake_found=$(available_cmake_version)
-    is_at_least "${cmake_found:-$cmake_version}" "$cmake_version" || require_toolchain "$@"
+    [[ " $* " != *" ninja:ninja-build "* ]] || require_toolchain
     if ! has_apt; then
-        require_toolchain "$@"
         echo "$(basename "$0"): this is not a Debian system; install the equivalents of" \
             "${*//*:/}" >&2
         return
@@ -159,8 +135,6 @@ install_packages() {
     echo "installing ${missing[*]}"
     local apt=("${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq -o Dpkg::Use-Pty=0)
     "${apt[@]}" update
-    # Without a network, the update succeeds but leaves the lists empty. The installation reports that.
-    [[ -z $(offered_version cmake) ]] || require_toolchain "$@"
     "${apt[@]}" install --yes --no-install-recommends "${needed[@]}" >/dev/null ||
         die "apt-get could not install ${needed[*]}"
     for name in "${optional[@]}"; do
@@ -192,12 +166,24 @@ install_other_browsers() {
 }
 
 clang_compiler() {
-    command -v "clang++-$clang_version" || command -v clang++
+    echo "clang++-$clang_version"
 }
 
-# CXX, or clang, for which the build is tuned, or the compiler of the system.
 release_compiler() {
-    echo "${CXX:-$(clang_compiler || echo c++)}"
+    echo "${CXX:-g++}"
+}
+
+# install_executable FILE PREFIX: copies it to PREFIX/bin/gavel, and the compiler's runtime libraries,
+# which are newer than Debian's, to PREFIX/lib/gavel. It then runs on a system without that compiler.
+install_executable() {
+    local name file
+    install -D "$1" "$2/bin/gavel"
+    while read -r name _ file _; do
+        install -D --mode 644 "$file" "$2/lib/gavel/$name"
+    done < <(ldd "$1" | grep -E 'lib(stdc\+\+|gcc_s)\.so')
+    strip "$2/bin/gavel" "$2"/lib/gavel/*
+    # shellcheck disable=SC2016
+    patchelf --set-rpath '$ORIGIN/../lib/gavel' "$2/bin/gavel"
 }
 
 # Prints the memory that the system has available, or the limit of this
@@ -234,9 +220,12 @@ is_configured() {
 # configure_build FOLDER COMPILER [CMAKE OPTION]...: prints only errors.
 configure_build() {
     local build=$1 compiler output options
-    compiler=$(command -v "$2") || die "the compiler ${2:-clang++} is not installed"
+    compiler=$(command -v "$2") || die "the compiler $2 is not installed"
     shift 2
     options=(-DCMAKE_BUILD_TYPE=Release "-DCMAKE_CXX_COMPILER:FILEPATH=$compiler")
+    # By itself, clang takes the standard library of Debian's older GCC.
+    [[ $compiler != *clang* ]] ||
+        options+=("-DCMAKE_CXX_FLAGS=${CXXFLAGS-} --gcc-install-dir=$(realpath "$(g++ -print-file-name=)")")
     # When CMake notices another compiler by itself, it forgets the options of this call.
     is_configured "$build" CMAKE_CXX_COMPILER "$compiler" || options+=(--fresh)
     options+=("-DGAVEL_WERROR=$([[ -n ${CI-} ]] && echo ON || echo OFF)")

@@ -12,7 +12,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 SKIPPED = 77
-MAY_SKIP_IN_CI = {"compose", "plain_build_clang", "plain_build_gcc"}  # they need a Docker engine
+MAY_SKIP_IN_CI = {"compose", "plain_build"}  # they need a Docker engine
 # The summaries of unittest and node --test, which exit with 0 although a case was skipped.
 SKIPPED_CASES = re.compile(r"^(OK \(skipped=|(#|ℹ) skipped [1-9])", re.MULTILINE)
 REASON = re.compile(r"^skipped: (.+)|\.\.\. skipped (.+)|# SKIP (.+)", re.MULTILINE)

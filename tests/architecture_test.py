@@ -389,21 +389,6 @@ def no_raw_new(path: str, text: str) -> Iterator[Offence]:
             yield Offence(path, line_of(code, found.start()), "make_unique or make_shared, not new")
 
 
-def awaits_plain_calls(path: str, text: str) -> Iterator[Offence]:
-    """g++ 12 destroys temporaries twice if a statement with co_await has braces, a lambda or ?:.
-    It also lays the frame out wrongly if co_await stands in a condition."""
-    code = code_of(text) if is_cpp(path) else ""
-    for found in re.finditer(r"(?<!operator )\bco_await\b", code):
-        statement = re.split(r"[;{}]\s", code[max(found.start() - 1000, 0):found.start()])[-1]
-        while (shorter := re.sub(r"\([^(){}]*\)", "", statement)) != statement:
-            statement = shorter  # complete calls and conditions have no part in the await
-        is_in_condition = re.search(r"\b(if|for|while|switch) \(", statement)
-        statement += code[found.end():code.find(";", found.end())]
-        if is_in_condition or re.search(r"[{?]", statement):
-            yield Offence(path, line_of(code, found.start()),
-                          "co_await stands in no condition, and beside no braces, lambda or ?:")
-
-
 _BLOCK = re.compile(r"\b(if|for|while|switch|catch) \($|\b(else|try|do)$|^$|[;{}:]$")
 
 
@@ -572,9 +557,6 @@ class TheTree(unittest.TestCase):
 
     def test_no_raw_new(self) -> None:
         self.obeys(no_raw_new)
-
-    def test_coroutines_await_plain_calls(self) -> None:
-        self.obeys(awaits_plain_calls)
 
     def test_coroutines_take_values(self) -> None:
         self.obeys(coroutines_take_values)
@@ -808,19 +790,6 @@ class TheRules(unittest.TestCase):
         for good in ("// a new one", '"a new one"', "#include <new>", "int new_one;", "renew x",
                      "void* operator new(size_t);"):
             self.assertEqual(self.lines(no_raw_new, "x.cpp", good), [], good)
-
-    def test_awaits_plain_calls(self) -> None:
-        for bad in ("co_await f(Row{1});", "co_await f({1, 2});", "co_await f(a ? b : c);",
-                    "auto x = a ? co_await f() : b;", "co_await f([&] {\n g();\n });",
-                    "co_await f([x](int) {\n g();\n });", "if (co_await f({})) g();",
-                    "co_return R(200, {{a, co_await f()}});", "g(co_await f(), {1});",
-                    "if (a) co_await f({});", "if (co_await f()) g();", "while (!co_await f()) g();",
-                    "for (auto& x : g(1, co_await f())) h();"):
-            self.assertEqual(self.lines(awaits_plain_calls, "x.cpp", "g();\n" + bad), [2], bad)
-        for good in ("co_await f(g(a), b[1]);", "// co_await f({});", 'co_await f("?{");',
-                     "if (a ? b : c) co_await f();", "if (a)\n g(co_await f());",
-                     "for (; a(); --b) co_await f();"):
-            self.assertEqual(self.lines(awaits_plain_calls, "x.cpp", "g({});\n" + good), [], good)
 
     def test_coroutines_take_values(self) -> None:
         body = " { if (a) { for (auto& x : y) { try { co_await g(); } catch (E& e) {} } } }"

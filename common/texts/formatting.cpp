@@ -61,8 +61,8 @@ icu::Locale locale_of(std::string_view tag) {
 // Returns this thread's cached formatter for `key`. On a cache miss it calls `make`, which returns
 // the formatter as a std::unique_ptr.
 template <class Make>
-const auto& kept(const std::string& key, Make make) {
-    thread_local std::map<std::string, decltype(make())> formatters;
+const auto& kept(std::string_view key, Make make) {
+    thread_local std::map<std::string, decltype(make()), std::less<>> formatters;
     if (const auto found = formatters.find(key); found != formatters.end()) return *found->second;
     if (formatters.size() >= limits::kept_formatters) formatters.clear();
     return *formatters.emplace(key, make()).first->second;

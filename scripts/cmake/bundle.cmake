@@ -4,7 +4,7 @@
 #   BUNDLE     the folder that it fills. Scripts and styles go to assets/, with a hash in each name.
 #   EMBEDDING  the source file that it writes for that folder
 #   ESBUILD    the program
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 include(${CMAKE_CURRENT_LIST_DIR}/embed.cmake)
 
 file(GLOB entries RELATIVE ${SOURCES} ${SOURCES}/app.js ${SOURCES}/entries/*.js ${SOURCES}/styles/*.css)

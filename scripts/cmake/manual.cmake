@@ -4,7 +4,7 @@
 #   MANUAL     the folder that it fills
 #   EMBEDDING  the source file that it writes for that folder
 #   CMARK_GFM  the program
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 include(${CMAKE_CURRENT_LIST_DIR}/embed.cmake)
 set(readers organisers/|operators/|api/|contributors/)  # the folders of docs/
 

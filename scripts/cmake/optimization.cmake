@@ -6,29 +6,19 @@
 #   LIGHT   code that bids pass in batches or not at all, and the simulator of servers
 #   NONE    unit tests
 #
-# Clang spends most of its time on inlined copies of strings, containers and callbacks, so the main
-# difference is the size up to which it inlines a function. Its default is 225.
 set(options_FULL -O2)
 set(options_NORMAL -O2)
 set(options_LIGHT -O1)
 set(options_NONE -O0)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-  list(APPEND options_NORMAL "SHELL:-mllvm -inline-threshold=50" "SHELL:-mllvm -inlinehint-threshold=50")
-  list(APPEND options_LIGHT "SHELL:-mllvm -inline-threshold=20" "SHELL:-mllvm -inlinehint-threshold=20")
-endif()
 set(options_MIXED ${options_LIGHT})
 
 # Link-time optimization covers the code that runs for each bid. The LIGHT objects stay as they are,
 # which shortens the link, and the compiler's cache shares them with the usual build.
-if(GAVEL_LTO AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND HAS_LLD)
-  set(options_FULL -O2 -flto=thin)
-  set(options_NORMAL ${options_FULL})
-  set(options_MIXED ${options_FULL})
-  add_link_options(LINKER:--thinlto-jobs=all,--thinlto-cache-dir=${PROJECT_BINARY_DIR}/thinlto)
-  # ar cannot index the symbols of such objects, and lld needs no index.
-  set(CMAKE_CXX_CREATE_STATIC_LIBRARY "<CMAKE_COMMAND> -E rm -f <TARGET>" "<CMAKE_AR> qcS <TARGET> <OBJECTS>")
-elseif(GAVEL_LTO)
-  message(WARNING "Link-time optimization needs clang and lld, so Gavel is built without it")
+if(GAVEL_LTO)
+  list(APPEND options_NORMAL -flto=auto)
+  set(options_FULL ${options_NORMAL})
+  set(options_MIXED ${options_NORMAL})
+  add_link_options(-flto=auto)
 endif()
 
 # Builds with sanitizers compile in half the time without optimization. Only these libraries need it,

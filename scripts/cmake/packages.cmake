@@ -79,9 +79,8 @@ gavel_needs(prometheus-cpp-dev PKG_CONFIG prometheus prometheus-cpp-core)
 set(missing_test_packages)
 set(tests_without_packages)
 if(GAVEL_TESTS)
-  block(PROPAGATE missing_test_packages tests_without_packages doctest_FOUND NODE_PROGRAM NPM_PROGRAM)
+  block(PROPAGATE missing_test_packages tests_without_packages doctest_FOUND)
     set(with_servers "^(system|releases|browser)_")
-    set(with_node "^browser_|^client_packages$|^system_(saved_)?cards$")
     gavel_tests_need(doctest-dev "_test$" CMAKE doctest)
     gavel_tests_need(git "^architecture_test$" PROGRAM GIT_PROGRAM git)
     gavel_tests_need(tzdata "_test$|${with_servers}" FILES /usr/share/zoneinfo/Europe)
@@ -91,13 +90,24 @@ if(GAVEL_TESTS)
     gavel_tests_need(python3-icalendar "^system_event_mails$" PYTHON icalendar)
     gavel_tests_need(zbar-tools "^system_event_mails$" PROGRAM ZBAR_PROGRAM zbarimg)
     gavel_tests_need(libfaketime "^releases_" FILES /usr/lib/*/faketime/libfaketimeMT.so.1)
-    # CI puts Debian's node and npm first on the PATH, so CMake looks for them each time.
-    gavel_tests_need(nodejs ${with_node} PROGRAM NODE_PROGRAM node nodejs NO_CACHE)
-    gavel_tests_need(npm ${with_node} PROGRAM NPM_PROGRAM npm NO_CACHE)
     gavel_tests_need(chromium-headless-shell "^browser_"
       PROGRAM CHROMIUM chromium-headless-shell chromium chromium-browser google-chrome)
     gavel_tests_need(poppler-utils "^browser_printed_pages$" PROGRAM PDFTOTEXT_PROGRAM pdftotext)
   endblock()
+
+  # Debian's Node.js is too old, so it is not among the packages.
+  function(gavel_check_node result program)
+    execute_process(COMMAND ${program} --print process.versions.node OUTPUT_VARIABLE version)
+    if(NOT version VERSION_GREATER_EQUAL 26)
+      set(${result} FALSE PARENT_SCOPE)
+    endif()
+  endfunction()
+  find_program(NODE_PROGRAM node VALIDATOR gavel_check_node)
+  find_program(NPM_PROGRAM npm)
+  if(NOT NODE_PROGRAM OR NOT NPM_PROGRAM)
+    list(APPEND tests_without_packages "^browser_|^client_packages$|^system_(saved_)?cards$")
+    set(left_out_message "Node.js 26 or npm is missing, so ctest leaves out the tests that need them.\n")
+  endif()
 endif()
 
 # A line that begins with a space is not wrapped, so the command can be copied.
@@ -111,8 +121,10 @@ if(missing_packages)
     "Packages are missing. On Debian, run these commands as root, and then configure again:\n"
     " apt-get update\n${install}${for_tests}")
 elseif(missing_test_packages)
-  string(CONCAT left_out_message
+  string(APPEND left_out_message
     "Packages are missing, so ctest leaves out the tests that need them. On Debian, run this command as "
     "root, and then configure and build again:\n${install}")
+endif()
+if(left_out_message)
   message(WARNING "${left_out_message}")
 endif()

@@ -1,15 +1,12 @@
-# Precompiled headers, for clang. They form one chain of layers: the headers of other libraries
-# (precompiled.h), then those of HTTP, the book, the house and the settings. A target uses the last layer
-# among the libraries that it links. g++ builds without them, and so finds missing includes.
+# Precompiled headers, for the builds with clang. They form one chain of layers: the headers of other
+# libraries (precompiled.h), then those of HTTP, the book, the house and the settings. A target uses the
+# last layer among the libraries that it links. g++ cannot chain them, so it builds without them.
 #
 # CMake's target_precompile_headers() has no layers. It also has absolute paths, so two clones would share
 # nothing in the compiler's cache.
 include(CMakeDependentOption)
 cmake_dependent_option(GAVEL_PRECOMPILE "Precompile common headers" ON
   "CMAKE_CXX_COMPILER_ID STREQUAL Clang" OFF)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT GAVEL_PRECOMPILE)
-  add_compile_options(-Wno-deprecated-declarations)  # see <algorithm> in precompiled.h
-endif()
 
 # Defines a layer with these headers. It exists with and without optimization, which clang cannot mix.
 function(gavel_add_layer layer)

@@ -2,14 +2,9 @@
 
 // The headers of other libraries that most sources need. precompiled.cmake compiles them once.
 
-// Clang 19 reports a deprecated call within std::stable_sort of libstdc++ 12.
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
-#include <algorithm>
-#pragma GCC diagnostic pop
-
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <atomic>
 #include <charconv>
 #include <chrono>

@@ -11,9 +11,6 @@ if(is_release)  # other builds have other tests
     LABELS lint TIMEOUT 120 ENVIRONMENT GAVEL_BUILD=${CMAKE_BINARY_DIR})
 endif()
 
-# Each compiles Gavel and runs the basic tier in a container, so nothing runs beside it.
-foreach(compiler gcc clang)
-  gavel_test(plain_build_${compiler} COMMAND ${Python3_EXECUTABLE}
-    ${CMAKE_CURRENT_SOURCE_DIR}/test_plain_build.py PlainBuild.test_with_${compiler})
-  set_tests_properties(plain_build_${compiler} PROPERTIES TIMEOUT 7200 RUN_SERIAL ON SKIP_RETURN_CODE 77)
-endforeach()
+# It compiles Gavel and runs the basic tier in a container, so nothing runs beside it.
+gavel_test(plain_build COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_plain_build.py)
+set_tests_properties(plain_build PROPERTIES TIMEOUT 7200 RUN_SERIAL ON SKIP_RETURN_CODE 77)

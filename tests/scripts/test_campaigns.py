@@ -69,16 +69,14 @@ class Choice(unittest.TestCase):
         self.git("commit", "--no-gpg-sign", "--message", "A change")
 
     def campaigns(self, *arguments):
-        # With Node.js 18 on the PATH, the script installs nothing.
-        self.write("build/bin/node", "#!/bin/sh\necho v18.0.0\n").chmod(0o755)
         return subprocess.run(
-            ["sh", "-c", 'PATH=$PWD/../build/bin:$PATH ../.ci/run campaigns "$@"', "sh",
-             *arguments], cwd=self.tree / "scripts", capture_output=True, text=True, check=False)
+            ["../.ci/run", "campaigns", *arguments], cwd=self.tree / "scripts",
+            capture_output=True, text=True, check=False)
 
     def listed(self, *arguments):
         done = self.campaigns("--list", *arguments)
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertEqual([path.name for path in (self.tree / "build").iterdir()], ["bin"])
+        self.assertFalse((self.tree / "build").exists())
         return done.stdout.splitlines()
 
     def test_without_a_commit_all_campaigns_are_listed(self):

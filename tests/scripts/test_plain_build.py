@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
 """CMake's three usual commands pass in a bare Debian 12, with the packages that configuring names.
 
-    tests/scripts/test_plain_build.py [PlainBuild.test_with_gcc | PlainBuild.test_with_clang]
-
-It builds the last commit in a container, and exits with 77 if there is no Docker engine.
+It builds the last commit in a container, and exits with 77 if there is no Docker engine. The
+container has the Dockerfile's GCC and CMake, and this machine's Node.js.
 The compiler's cache is in ~/.cache/gavel/plain_build, so only the first run compiles everything.
 """
 
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -20,16 +20,21 @@ CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "gave
 
 
 class PlainBuild(unittest.TestCase):
-    def start_container(self, compiler):
+    def start_container(self):
         CACHE.mkdir(parents=True, exist_ok=True)
-        options = ["--volume", f"{CACHE}:/root/.cache/ccache", "--env", f"CXX={compiler}",
+        image = subprocess.check_output(["docker", "build", "--quiet", "--target", "tools", ROOT],
+                                        text=True).strip()
+        node, npm = (Path(shutil.which(name)).resolve() for name in ("node", "npm"))
+        options = ["--volume", f"{CACHE}:/root/.cache/ccache",
+                   "--volume", f"{node}:/usr/local/bin/node:ro",
+                   "--volume", f"{npm.parents[1]}:/opt/npm:ro",
                    "--env", "DEBIAN_FRONTEND=noninteractive", "--env", "GAVEL_TEST_SLOW"]
         if certificates := os.environ.get("NODE_EXTRA_CA_CERTS"):  # for npm behind a proxy
             options += ["--volume", f"{certificates}:/extra.crt:ro",
                         "--env", "NODE_EXTRA_CA_CERTS=/extra.crt"]
         self.container = subprocess.check_output(
             ["docker", "run", "--detach", "--init", "--workdir", "/gavel", *options,
-             "debian:bookworm-slim", "sleep", "4h"], text=True).strip()
+             image, "sleep", "4h"], text=True).strip()
         self.addCleanup(subprocess.run, ["docker", "rm", "--force", self.container])
         with tempfile.TemporaryDirectory() as clone:
             # A local clone could borrow objects from a folder that the container does not have.
@@ -48,10 +53,11 @@ class PlainBuild(unittest.TestCase):
         self.assertEqual(process.returncode, status, command)
         return "".join(lines)
 
-    def build_and_test(self, package, compiler):
-        self.start_container(compiler)
-        self.shell("apt-get update -qq; apt-get install -qq --no-install-recommends "
-                   f"{package} make cmake ccache >/dev/null")
+    def test_the_usual_commands_build_and_pass_the_basic_tier(self):
+        self.start_container()
+        self.shell("ln -s /opt/npm/bin/npm-cli.js /usr/local/bin/npm; apt-get update -qq; "
+                   "apt-get install -qq --no-install-recommends libc6-dev libatomic1 make ccache "
+                   ">/dev/null")
         advice = self.shell("cmake -S . -B build", status=1)
         [install] = re.findall(r"apt-get install .*", advice)
         self.shell(f"{install} -qq >/dev/null")
@@ -62,12 +68,6 @@ class PlainBuild(unittest.TestCase):
         self.assertNotIn("did not run", results)
         basic = self.shell("sed -n '/^.basic]/,/^.full]/p' tests/tiers/tiers.txt | grep -c ^[a-z]")
         self.assertIn(f" 0 tests failed out of {basic.strip()}\n", results)
-
-    def test_with_gcc(self):
-        self.build_and_test("g++", "g++")
-
-    def test_with_clang(self):
-        self.build_and_test("clang", "clang++")
 
 
 if __name__ == "__main__":

@@ -9,15 +9,6 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-DEBIAN_12 = {"cmake": "3.25.1-1", "clang-19": "1:19.1.7-3~deb12u1"}
-DEBIAN_13 = {"cmake": "3.31.6-2", "clang-19": "1:19.1.7-3+b1"}
-UBUNTU_22_04 = {"cmake": "3.22.1-1ubuntu1"}
-
-
-def policy(packages: dict[str, str]) -> str:
-    """The script of an apt-cache whose lists have these versions."""
-    return "\n".join(f"[[ ! {name} =~ $2 ]] || echo '  Candidate: {version}'"
-                     for name, version in packages.items()) or "true"
 
 
 class Toolchain(unittest.TestCase):
@@ -29,18 +20,16 @@ class Toolchain(unittest.TestCase):
         for name in ("bash", "basename", "dirname", "env", "sed", "sort"):
             (self.folder / name).symlink_to(str(shutil.which(name)))
         self.apt_calls = self.folder / "calls"
-
-    def fake(self, command: str, script: str) -> None:
-        (self.folder / command).write_text(f"#!/usr/bin/env bash\n{script}\n")
-        (self.folder / command).chmod(0o755)
-
-    def fake_apt(self, before_update: dict[str, str], after_update: dict[str, str]) -> None:
         self.apt_calls.write_text("")
         self.fake("id", "echo 0")
         self.fake("dpkg-query", "exit 1")
         self.fake("apt-get", 'echo "$*" >>calls')
-        self.fake("apt-cache", f"if [[ $(<calls) == *update* ]]; then\n{policy(after_update)}\n"
-                               f"else\n{policy(before_update)}\nfi")
+        self.fake("g++", "echo 'x86_64-conda-linux-gnu-g++ (conda-forge gcc 16.2.0-7) 16.2.0'")
+        self.fake("cmake", "echo cmake version 4.4.0")
+
+    def fake(self, command: str, script: str) -> None:
+        (self.folder / command).write_text(f"#!/usr/bin/env bash\n{script}\n")
+        (self.folder / command).chmod(0o755)
 
     def install(self, status: int = 0, **variables: str) -> str:
         done = subprocess.run(["scripts/run", "--install-only"], cwd=self.folder, text=True,
@@ -54,56 +43,50 @@ class Toolchain(unittest.TestCase):
         self.assertIn("docker compose up", message)
         return message
 
-    def test_debian_installs_with_empty_outdated_or_current_lists(self) -> None:
-        for packages in (DEBIAN_12, DEBIAN_13):
-            for lists in ({}, {"cmake": packages["cmake"]}, packages):
-                with self.subTest(packages=packages, lists=lists):
-                    self.fake_apt(lists, packages)
-                    self.assertEqual(self.install(), "")
-                    self.assertRegex(self.apt_calls.read_text(), "install .* clang-19 .* cmake ")
+    def test_with_the_tools_on_the_path_only_other_packages_are_installed(self) -> None:
+        self.assertEqual(self.install(), "")
+        self.assertRegex(self.apt_calls.read_text(), "install .* libspdlog-dev ")
+        self.assertNotRegex(self.apt_calls.read_text(), r" (g\+\+|clang\S*|cmake) ")
 
-    def test_an_old_system_is_refused_without_calling_apt_get(self) -> None:
-        self.fake_apt(UBUNTU_22_04, UBUNTU_22_04)
-        self.assertIn("3.22.1", self.assert_lacks("clang 19", "CMake 3.25"))
-        self.assert_lacks("CMake 3.25", CXX="g++")
+    def test_the_tools_of_debian_are_refused_without_calling_apt_get(self) -> None:
+        self.fake("g++", "echo 'g++ (Debian 12.2.0-14+deb12u1) 12.2.0'")
+        self.fake("cmake", "echo cmake version 3.31.6")
+        self.assertRegex(self.assert_lacks("GCC 16", "CMake 4.4"), r"(?s)12\.2\.0.*3\.31\.6")
         self.assertEqual(self.apt_calls.read_text(), "")
 
-    def test_an_old_system_with_empty_lists_is_refused_before_the_installation(self) -> None:
-        self.fake_apt({}, UBUNTU_22_04)
-        self.assert_lacks("clang 19", "CMake 3.25")
-        self.assertNotIn("install", self.apt_calls.read_text())
+    def test_versions_are_compared_as_numbers(self) -> None:
+        self.fake("g++", "echo 'g++ (GCC) 9.5.0'")
+        self.fake("cmake", "echo cmake version 4.10.1")
+        self.assert_lacks("GCC 16")
 
-    def test_an_old_system_works_with_its_own_cmake_and_another_compiler(self) -> None:
-        self.fake_apt(UBUNTU_22_04, UBUNTU_22_04)
-        self.fake("cmake", "echo cmake version 4.0.2")
-        self.assert_lacks("clang 19")
-        self.install(CXX="g++")
-        self.assertNotRegex(self.apt_calls.read_text(), "clang|cmake")
-
-    def test_an_old_cmake_on_the_path_hides_that_of_debian(self) -> None:
-        self.fake_apt(DEBIAN_12, DEBIAN_12)
-        self.fake("cmake", "echo cmake version 3.9.6")
-        self.assert_lacks("CMake 3.25")
+    def test_a_missing_compiler_is_named_unless_the_user_chooses_one(self) -> None:
+        (self.folder / "g++").unlink()
+        self.assert_lacks("GCC 16")
+        self.install(CXX="g++-16")
 
     def test_a_missing_network_is_not_mistaken_for_an_old_system(self) -> None:
-        self.fake_apt({}, {})
         self.fake("apt-get", "[[ $* == *update ]]")
         self.assertIn("apt-get could not install", self.install(2))
 
-    def test_without_apt_the_tools_must_be_on_the_path(self) -> None:
-        self.assert_lacks("clang 19", "CMake 3.25")
-        self.fake("cmake", "echo cmake version 3.25.0")
-        self.assert_lacks("clang 19")
-        self.install(CXX="g++")
-        self.fake("c++", "true")
-        self.assertRegex(self.install(), r"lacks clang 19.* with c\+\+.*docker compose up")
-        self.fake("clang++", "echo 'clang version 20.1.8 (Fedora 20.1.8-1.fc42)'")
-        self.assertNotIn("lacks", self.install())
+    def test_the_scripts_and_the_image_have_the_versions_that_the_build_requires(self) -> None:
+        [cmake] = re.findall(r"cmake_minimum_required\(VERSION ([\d.]+)",
+                             (ROOT / "CMakeLists.txt").read_text())
+        [gcc] = re.findall(r"_GLIBCXX_RELEASE >= (\d+)",
+                           (ROOT / "scripts/cmake/compiler.cmake").read_text())
+        for name in ("g++", "cmake"):
+            (self.folder / name).unlink()
+        self.assert_lacks(f"GCC {gcc}", f"CMake {cmake}")
+        self.assertEqual(re.findall(r" (?:gxx|cmake)=(\S+)", (ROOT / "Dockerfile").read_text()),
+                         [gcc, cmake])
 
-    def test_the_script_requires_the_same_cmake_as_the_build(self) -> None:
-        [minimum] = re.findall(r"cmake_minimum_required\(VERSION ([\d.]+)",
-                               (ROOT / "CMakeLists.txt").read_text())
-        self.assert_lacks(f"CMake {minimum}", CXX="g++")
+    def test_the_tests_refuse_an_older_node(self) -> None:
+        shutil.copy(ROOT / "scripts/test", self.folder / "scripts")
+        self.fake("nproc", "echo 2")
+        self.fake("node", "echo v18.20.4")
+        done = subprocess.run(["scripts/test"], cwd=self.folder, text=True,
+                              env={"PATH": str(self.folder)}, capture_output=True)
+        self.assertEqual(done.returncode, 2)
+        self.assertIn("Node.js 26 or later (found only 18.20.4)", done.stderr)
 
 
 if __name__ == "__main__":

@@ -121,16 +121,14 @@ json refund_facts(const Sale& sale, const MailedBills& bills, const Notice& noti
 // Null if the book no longer keeps the text. If two recipients were merged while their mails
 // waited, only the first of them gets the mail.
 json announcement_facts(const AuctionBook& book, const Notice& notice) {
-    // clang 14 cannot compile the subrange that std::ranges::equal_range() returns.
-    const auto& all = book.messages().all();
-    auto entry = std::ranges::lower_bound(all, notice.number, {}, &MessageTable::Messages::index);
-    const auto is_of_notice = [&] { return entry != all.end() && entry->index == notice.number; };
-    if (!is_of_notice()) return nullptr;
-    json facts{{"subject", entry->subject}, {"text", entry->text}};
+    const auto entries = std::ranges::equal_range(book.messages().all(), notice.number, {},
+                                                  &MessageTable::Messages::index);
+    if (entries.empty()) return nullptr;
+    json facts{{"subject", entries.front().subject}, {"text", entries.front().text}};
     const Person person = book.accounts().person(account_named(notice.recipient));
     if (!person.has_several_numbers()) return facts;
-    for (; is_of_notice(); ++entry) {
-        for (const InvoiceMessage& message : entry->invoices) {
+    for (const auto& entry : entries) {
+        for (const InvoiceMessage& message : entry.invoices) {
             if (person.is(message.buyer)) return message.buyer == notice.recipient ? facts : json();
         }
     }

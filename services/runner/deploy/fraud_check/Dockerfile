@@ -6,7 +6,7 @@ RUN apt-get update \
         g++ pkg-config libcpp-httplib-dev libspdlog-dev nlohmann-json3-dev \
         libbrotli-dev libssl-dev zlib1g-dev
 COPY fraud_check.cpp .
-RUN g++ -std=c++20 -o /fraud_check fraud_check.cpp $(pkg-config --cflags --libs cpp-httplib spdlog)
+RUN g++ -std=c++23 -o /fraud_check fraud_check.cpp $(pkg-config --cflags --libs cpp-httplib spdlog)
 
 FROM debian:bookworm-slim
 RUN apt-get update \
