@@ -74,7 +74,7 @@ has_apt() {
 
 # version_of COMMAND: the first version in its --version, or nothing if there is no such command.
 version_of() {
-    [[ $("$1" --version 2>/dev/null) =~ [\ v]([0-9]+(\.[0-9]+)+) ]] && echo "${BASH_REMATCH[1]}" || true
+    [[ ! $("$1" --version 2>/dev/null) =~ [\ v]([0-9]+(\.[0-9]+)+) ]] || echo "${BASH_REMATCH[1]}"
 }
 
 # lack_of NAME COMMAND MINIMUM: prints a line if the command is missing or older.

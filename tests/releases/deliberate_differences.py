@@ -38,9 +38,12 @@ DELIBERATE = [
     *(Deliberate("0.8", "Discounts on the whole bill",
                  r"gateway POST /api/sales/ID/invoices/\d+/(lines|issue) json\.invoice\." + change,
                  oldest="0.5") for change in (
-        r"(total|balance): was (\d+)\.22, is \2\.25$",
-        r"(documents\[\]\.)?lines\[\]\.(amount: was -0\.16, is -0\.78|tax_percent: was 20, is 0)$",
-        r"(documents\[\]\.)?taxes\[\]\.net: was (257\.34, is 257\.35|-0\.16, is -0\.15)$",
+        r"(total|balance): was (?P<whole>\d+)\.22, is (?P=whole)\.25$",
+        # Its parts at 0, 7 and 20 % have all changed, so the comparison may pair them crosswise.
+        r"(documents\[\]\.)?lines\[\]\.(amount: was -0\.(79|05|16), is -0\.(78|04|15)|"
+        r"tax_percent: was (20, is 0|0, is 20))$",
+        r"(documents\[\]\.)?taxes\[\]\.net: was (1259\.21, is 1259\.22|74\.95, is 74\.96|"
+        r"257\.34, is 257\.35|-0\.(79|05|16), is -0\.(78|04|15))$",
         r"documents\[\]\.total: was -1\.03, is -1\.0$")),
     Deliberate("0.8", "Backups are on by default",
                r"gateway GET /api/setup json\.backup: was None, is \{.*/scheduled-backup"

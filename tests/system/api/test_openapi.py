@@ -243,6 +243,7 @@ class Walk(SystemTest):
         for refused in ({}, {"bids": [{}] * 1001}):
             self.walk("POST", bulk, 400, refused, **one)
         self.walk("POST", "/api/auctions/{auction_id}/retract", 200, {"bidder": "bob"}, **rules)
+        self.walk("POST", bid, 409, {"bidder": "cem", "amount": 1}, **rules)
         self.walk("POST", "/api/auctions/{auction_id}/retract", 409, {"bidder": "bob"}, **one)
 
     def walk_ends(self, one: dict[str, str]) -> None:
@@ -515,7 +516,7 @@ class Walk(SystemTest):
                           {"kind": "discount", "auction_id": lot, **discount},
                           sale_id=sale, account=self.operator.number)
             self.walk("GET", "/api/sales/{sale_id}/statements", 200, sale_id=sale)
-            self.walk("GET", "/api/sales/{sale_id}/report", 200, sale_id=sale)
+            self.walk("GET", "/api/sales/{sale_id}/report", 200, query="?lots=1", sale_id=sale)
 
     def walk_delivery(self) -> None:
         made = self.walk("POST", "/api/sales", 201,
