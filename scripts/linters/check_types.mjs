@@ -1,9 +1,11 @@
 // node check_types.mjs FILE...: `tsc --checkJs --strict` for these files, with the declarations of
 // the dashboard. tsc itself would also report the errors of the exempt files that they import.
 import { fileURLToPath } from 'node:url';
-import ts from 'typescript';
+import {
+  formatDiagnostics, ModuleKind, ModuleResolutionKind, ScriptTarget, sortAndDeduplicateDiagnostics,
+} from '@typescript/native/sync';
 
-import { hostPreferring, prepareDeclarations, staleDeclarations } from './declarations.mjs';
+import { prepareDeclarations, programPreferring, staleDeclarations } from './declarations.mjs';
 import { usesOfAny } from './no_any.mjs';
 
 const options = {
@@ -11,27 +13,29 @@ const options = {
   checkJs: true,
   strict: true,
   noEmit: true,
-  target: ts.ScriptTarget.ES2023,
-  module: ts.ModuleKind.ESNext,
-  moduleResolution: ts.ModuleResolutionKind.Bundler,
+  target: ScriptTarget.ES2025,
+  module: ModuleKind.ESNext,
+  moduleResolution: ModuleResolutionKind.Bundler,
   typeRoots: [fileURLToPath(new URL('node_modules/@types', import.meta.url))],
+  types: ['node'],
 };
 const declarations = await prepareDeclarations();
 const files = [...process.argv.slice(2), ...declarations];
-const host = hostPreferring(declarations, options);
-const program = ts.createProgram(files, options, host);
+const program = programPreferring(declarations, files, options);
 const sources = files.flatMap((file) => program.getSourceFile(file) ?? []);
-const errors = ts.sortAndDeduplicateDiagnostics([
-  ...program.getOptionsDiagnostics(),
-  ...sources.flatMap((source) => ts.getPreEmitDiagnostics(program, source)),
+const errors = sortAndDeduplicateDiagnostics([
+  ...program.getProgramDiagnostics(),
+  ...program.getSyntacticDiagnostics(files),
+  ...program.getSemanticDiagnostics(files),
+  ...program.getGlobalDiagnostics(),
 ]);
-process.stdout.write(ts.formatDiagnostics(errors, host));
+process.stdout.write(formatDiagnostics(errors, program));
 
 const findings = [
   ...staleDeclarations(declarations, options),
   // An expression with an error has the type `any`, too.
-  ...sources.filter((source) => !errors.some(({ file }) => file === source))
-    .flatMap((source) => usesOfAny(source, program.getTypeChecker())),
+  ...sources.filter((source) => !errors.some(({ fileName }) => fileName === source.fileName))
+    .flatMap((source) => usesOfAny(source, program.getProject().checker)),
 ];
 for (const finding of findings) console.log(finding);
 process.exitCode = errors.length + findings.length > 0 ? 1 : 0;

@@ -1,24 +1,28 @@
 // Gives TypeScript the declarations in frontend/types. Paths begin at the root of the tree.
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { basename } from 'node:path';
-import ts from 'typescript';
+import { writeFileSync } from 'node:fs';
+import { basename, relative } from 'node:path';
+import * as ts from '@typescript/native/ast';
 
+import { createProgram, filesLike, nameOf, parseFiles } from './program.mjs';
 import { GUEST_TEXTS, sourceTexts, STAFF_TEXTS } from './texts/catalogue.mjs';
+
+/** @import { RawCompilerOptions } from '@typescript/native/proto' */
+/** @import { Checker, Symbol } from '@typescript/native/sync' */
 
 const TYPES = 'frontend/types';
 const MODULES = 'frontend/static';
 
 /** Generates the types of the API and the texts, and returns the paths of all declarations. */
 export async function prepareDeclarations() {
-  const paths = ts.sys.readDirectory(TYPES, ['.d.ts']);
+  const paths = filesLike(`${TYPES}/**/*.d.ts`);
   if (paths.length === 0) return paths;
   const { createClient } = await import('@hey-api/openapi-ts');
   await createClient({
     input: JSON.parse(execFileSync('python3', ['scripts/api_document.py'], {
       encoding: 'utf8', maxBuffer: Infinity,
     })),
-    output: { path: `${TYPES}/generated`, indexFile: false, tsConfigPath: 'off' },
+    output: { path: `${TYPES}/generated`, entryFile: false, tsConfigPath: null },
     plugins: ['@hey-api/typescript'],
     logs: { level: 'silent', file: false },
   });
@@ -51,51 +55,61 @@ function typeOfTexts(folder) {
  * @param {string[]} paths
  */
 function declaredModules(paths) {
-  return new Map(paths
-    .map((path) => (
-      ts.createSourceFile(path, readFileSync(path, 'utf8'), ts.ScriptTarget.Latest, true)))
+  return new Map(parseFiles(paths)
     .flatMap(({ statements }) => statements.filter(ts.isModuleDeclaration))
     .filter(({ name }) => ts.isStringLiteral(name))
     .map((module) => [basename(module.name.text), module]));
 }
 
 /**
- * TypeScript reads a `declare module` block only for an import that it cannot resolve, so this host
- * hides the files that have one.
+ * TypeScript reads a `declare module` block only for an import that it cannot resolve, so the
+ * imports of this program do not find the files that have one.
  * @param {string[]} paths of the declarations
- * @param {ts.CompilerOptions} options
- * @returns {ts.CompilerHost}
+ * @param {string[]} files
+ * @param {RawCompilerOptions} options
  */
-export function hostPreferring(paths, options) {
+export function programPreferring(paths, files, options) {
   const declared = declaredModules(paths);
-  const host = ts.createCompilerHost(options);
-  const isHidden = (/** @type {string} */ file) => (
-    file.includes(`${MODULES}/`) && declared.has(basename(file)));
-  return { ...host, fileExists: (file) => !isHidden(file) && host.fileExists(file) };
+  return createProgram(files, options, (file) => (
+    file.includes(`${MODULES}/`) && declared.has(basename(file))));
 }
 
 /**
  * A message for each declared module, function, class or member that the code does not have.
  * @param {string[]} paths of the declarations
- * @param {ts.CompilerOptions} options
+ * @param {RawCompilerOptions} options
  */
 export function staleDeclarations(paths, options) {
-  const files = ts.sys.readDirectory(MODULES, ['.js']);
-  const program = ts.createProgram(files, { ...options, noLib: true, types: [] });
-  const checker = program.getTypeChecker();
+  const files = filesLike(`${MODULES}/**/*.js`);
+  const program = createProgram(files, { ...options, noLib: true, types: [] });
+  const { checker } = program.getProject();
 
   return [...declaredModules(paths)].flatMap(([name, module]) => {
-    const error = `${module.getSourceFile().fileName}: error:`;
-    const sources = program.getSourceFiles().filter(({ fileName }) => basename(fileName) === name);
+    const error = `${relative('.', module.getSourceFile().fileName)}: error:`;
+    const sources = files.filter((file) => basename(file) === name);
     if (sources.length !== 1) return `${error} ${sources.length} modules have the name ${name}`;
-    const symbol = checker.getSymbolAtLocation(sources[0]);
+    const symbol = checker.getSymbolOfSourceFile(sources[0]);
     const present = (symbol ? checker.getExportsOfModule(symbol) : []).flatMap((exported) => [
-      exported.name, ...checker.getDeclaredTypeOfSymbol(exported).getProperties()
-        .map((member) => `${exported.name}.${member.name}`),
+      exported.name,
+      ...membersOf(exported, checker).map((member) => `${exported.name}.${member}`),
     ]);
     return namesIn(module).filter((declared) => !present.includes(declared))
       .map((declared) => `${error} ${name} has no ${declared}`);
   });
+}
+
+/**
+ * The names of the members of a class. TypeScript does not treat a constructor function, such as
+ * saxen's Parser, as a class, so the function's assignments to `this` count as its members.
+ * @param {Symbol} exported
+ * @param {Checker} checker
+ */
+function membersOf(exported, checker) {
+  const code = checker.getTypeOfSymbol(exported).getSymbol()?.valueDeclaration?.resolve();
+  if (code !== undefined && ts.isFunctionDeclaration(code)) {
+    return [...code.getText().matchAll(/\bthis(?:\.|\[')(\w+)(?:'\])? = /g)].map(([, name]) => name);
+  }
+  return checker.getDeclaredTypeOfSymbol(exported).getProperties().map(({ name }) => name);
 }
 
 /**
@@ -111,7 +125,7 @@ function namesIn({ body }) {
       return statement.declarationList.declarations.map(({ name }) => name.getText());
     }
     if (!ts.isClassDeclaration(statement)) return [];
-    return statement.members.map(({ name }) => (
-      [statement.name?.text, name?.getText()].filter(Boolean).join('.')));
+    return statement.members.map((member) => (
+      [statement.name?.text, nameOf(member)].filter(Boolean).join('.')));
   });
 }

@@ -1,7 +1,6 @@
 // node check.mjs FILE...: reports the features in these scripts and style sheets that a supported
 // browser lacks. A call with `?.()` and the rules in `@supports` are allowed.
-import ts from 'typescript';
-
+import { filesLike } from '../program.mjs';
 import { usesInScripts } from './script_features.mjs';
 import { usesInStyle } from './style_features.mjs';
 import { browsersLacking } from './support.mjs';
@@ -41,7 +40,7 @@ const files = process.argv.slice(2);
 const uses = [
   ...files.filter((file) => file.endsWith('.css')).flatMap(usesInStyle),
   ...usesInScripts(files.filter((file) => file.endsWith('.js')),
-    ts.sys.readDirectory(STATIC, ['.js'])),
+    filesLike(`${STATIC}/**/*.js`)),
 ];
 for (const { file, line, feature } of uses) {
   const browsers = browsersLacking(feature);

@@ -1,17 +1,21 @@
 // Finds the syntax, built-in objects and Web APIs that scripts use. TypeScript names the interface
 // of a member. In code without types, the member's name decides.
-import ts from 'typescript';
+import * as ts from '@typescript/native/ast';
+import { ModuleKind, ModuleResolutionKind } from '@typescript/native/sync';
 
-import { hostPreferring } from '../declarations.mjs';
+import { programPreferring } from '../declarations.mjs';
+import { filesLike, nameOf } from '../program.mjs';
 import { browsersLacking, featureAt, featuresBelow } from './support.mjs';
+
+/** @import { Program, Symbol, Type } from '@typescript/native/sync' */
 
 const ROOTS = ['api', 'javascript.builtins', 'javascript.builtins.Intl'];
 const ARIA = /^(role$|aria[A-Z])/;
 const OPTIONS = {
   allowJs: true,
   target: ts.ScriptTarget.ESNext,
-  module: ts.ModuleKind.ESNext,
-  moduleResolution: ts.ModuleResolutionKind.Bundler,
+  module: ModuleKind.ESNext,
+  moduleResolution: ModuleResolutionKind.Bundler,
   types: [],
 };
 
@@ -27,9 +31,8 @@ for (const path of [...featuresBelow('javascript.builtins'), ...featuresBelow('a
  * @param {string[]} all all scripts of the dashboard
  */
 export function usesInScripts(files, all) {
-  const declarations = ts.sys.readDirectory('frontend/types', ['.d.ts']);
-  const program = ts.createProgram(
-    [...all, ...declarations], OPTIONS, hostPreferring(declarations, OPTIONS));
+  const declarations = filesLike('frontend/types/**/*.d.ts');
+  const program = programPreferring(declarations, [...all, ...declarations], OPTIONS);
   const nodesOf = (/** @type {string} */ file) => nodesIn(program.getSourceFile(file));
   // Libraries test for an API before they use it, but cannot do that for syntax.
   const isOwn = (/** @type {string} */ file) => !file.includes('/vendor/');
@@ -47,6 +50,7 @@ export function usesInScripts(files, all) {
  */
 function nodesIn(node, found = []) {
   node?.forEachChild((child) => {
+    if (child.flags & ts.NodeFlags.Reparsed) return; // a type from JSDoc, which no browser runs
     found.push(child);
     nodesIn(child, found);
   });
@@ -78,14 +82,14 @@ class ApiFinder {
   #ownNames;
 
   /**
-   * @param {ts.Program} program
+   * @param {Program} program
    * @param {ts.Node[]} nodes of the dashboard, whose members can have the name of an API
    */
   constructor(program, nodes) {
     this.#program = program;
-    this.#checker = program.getTypeChecker();
+    this.#checker = program.getProject().checker;
     this.#ownNames = new Set(nodes.flatMap((node) => (
-      ts.isClassElement(node) || ts.isObjectLiteralElement(node) ? node.name?.getText() ?? [] : []
+      ts.isClassElement(node) || ts.isObjectLiteralElement(node) ? nameOf(node) ?? [] : []
     )).filter((name) => !ARIA.test(name)));
   }
 
@@ -100,18 +104,20 @@ class ApiFinder {
       const call = ts.isCallExpression(parent.parent) && parent.parent.expression === parent
         ? parent.parent : undefined;
       if (call?.questionDotToken) return [];
-      return this.#member(this.#checker.getTypeAtLocation(parent.expression), text, Boolean(call));
+      return this.#member(parent.expression, text, Boolean(call));
     }
     if (ts.isBindingElement(parent) && ts.isObjectBindingPattern(parent.parent)
       && (parent.propertyName ?? parent.name) === node) {
-      return this.#member(this.#checker.getTypeAtLocation(parent.parent), text, false);
+      return this.#member(parent.parent, text, false);
     }
-    if (ts.isObjectLiteralElement(parent) && parent.name === node
+    if (ts.isObjectLiteralElement(parent) && 'name' in parent && parent.name === node
       && ts.isObjectLiteralExpression(parent.parent)) {
       return this.#option(parent.parent, text);
     }
+    const features = globalNamed(text);
+    if (features.length === 0) return [];
     const symbol = this.#checker.getSymbolAtLocation(node);
-    return symbol === undefined || this.#isBuiltIn(symbol) ? globalNamed(text) : [];
+    return symbol === undefined || this.#isBuiltIn(symbol) ? features : [];
   }
 
   /**
@@ -126,20 +132,21 @@ class ApiFinder {
     const isElement = callee.getText() === 'element';
     if (isElement && ARIA.test(name)) return []; // element() sets these as attributes
     if (isElement || call.expression.getText() === 'Object.assign') {
-      return this.#member(
-        this.#checker.getTypeAtLocation(isElement ? call : call.arguments?.[0] ?? call), name, false);
+      return this.#member(isElement ? call : call.arguments?.[0] ?? call, name, false);
     }
     return this.featuresOf(callee).flatMap(featuresBelow)
       .filter((path) => path.endsWith(`_${name}_parameter`));
   }
 
   /**
-   * @param {ts.Type} type
+   * @param {ts.Node} object
    * @param {string} name
    * @param {boolean} isCalled
    */
-  #member(type, name, isCalled) {
-    const owner = this.#checker.getApparentType(type.getNonNullableType());
+  #member(object, name, isCalled) {
+    // Each question to the checker is a request to another process, so unknown names end here.
+    if (!MEMBERS.has(name) && !MEMBERS.has(`${name}_static`)) return [];
+    const owner = this.#checker.getTypeAtLocation(object).getNonNullableType().getApparentType();
     const symbol = owner.getProperty(name);
     if (symbol !== undefined && !this.#isBuiltIn(symbol)) return [];
     const exact = this.#interfacesOf(owner).flatMap((face) => {
@@ -156,21 +163,25 @@ class ApiFinder {
 
   /**
    * MDN's names for a type and its bases.
-   * @param {ts.Type} type
+   * @param {Type} type
    * @returns {string[]}
    */
   #interfacesOf(type) {
-    if (type.isUnionOrIntersection()) return type.types.flatMap((one) => this.#interfacesOf(one));
+    if (type.isUnionType() || type.isIntersectionType()) {
+      return type.getTypes().flatMap((one) => this.#interfacesOf(one));
+    }
     const prototype = type.getProperty('prototype');
     const symbol = (prototype ? this.#checker.getTypeOfSymbol(prototype) : type).getSymbol();
     if (symbol === undefined || !(this.#isBuiltIn(symbol) || symbol.name === 'globalThis')) return [];
     const name = symbol.name.replace(/^Readonly/, '').replace(/^\w+Iterator$/, 'Iterator');
-    return [name, ...(type.getBaseTypes() ?? []).flatMap((base) => this.#interfacesOf(base))];
+    const bases = (type.isTypeReference() ? type.getTarget() : type).getBaseTypes() ?? [];
+    return [name, ...bases.flatMap((base) => this.#interfacesOf(base))];
   }
 
-  /** @param {ts.Symbol} symbol */
-  #isBuiltIn({ declarations = [] }) {
-    return declarations.some((one) => this.#program.isSourceFileDefaultLibrary(one.getSourceFile()));
+  /** @param {Symbol} symbol */
+  #isBuiltIn({ declarations }) {
+    return declarations.some(({ path }) => (
+      this.#program.getSourceFileMetadataByPath(path)?.isDefaultLibrary));
   }
 }
 

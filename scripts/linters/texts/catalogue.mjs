@@ -25,11 +25,11 @@ function sectionsIn(path) {
     text = new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(path));
     return /** @type {Record<string, Record<string, string>>} */ (JSON.parse(text));
   } catch (error) {
-    if (text === null) throw new Error('the file must be saved as UTF-8');
+    if (text === null) throw new Error('the file must be saved as UTF-8', { cause: error });
     const message = error instanceof Error ? error.message : '';
     const position = Number(/position (\d+)/.exec(message)?.[1] ?? text.length);
-    throw new Error(
-      `invalid JSON near line ${text.slice(0, position).split('\n').length}: ${message}`);
+    const line = text.slice(0, position).split('\n').length;
+    throw new Error(`invalid JSON near line ${line}: ${message}`, { cause: error });
   }
 }
 

@@ -1,9 +1,11 @@
 // node check.mjs: reports invalid messages, translations that do not fit the English texts, and
 // keys that the code lacks or does not use. A translation may be incomplete.
 import { existsSync, readFileSync } from 'node:fs';
+import { relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import ts from 'typescript';
+import * as ts from '@typescript/native/ast';
 
+import { filesLike, nameOf, parseFiles } from '../program.mjs';
 import {
   argumentsOf, filesIn, GUEST_TEXTS, MAIL_TEXTS, messagesIn, sourceTexts, STAFF_TEXTS,
 } from './catalogue.mjs';
@@ -92,7 +94,7 @@ function namesPassedTo(text) {
   if (!ts.isCallExpression(parent) || parent.expression !== text) return null;
   const [values] = parent.arguments;
   if (values === undefined || !ts.isObjectLiteralExpression(values)) return [];
-  return values.properties.map(({ name }) => name?.getText() ?? '');
+  return values.properties.map((property) => nameOf(property) ?? '');
 }
 
 /** The page finds these by the names of a lot's fields. */
@@ -119,9 +121,10 @@ async function checkPage() {
       report(place, `${key} gets ${listed(names)}, but its arguments are ${listed(wanted.keys())}`);
     }
   };
-  for (const path of ts.sys.readDirectory(PAGE, ['.js'], ['vendor', 'texts/texts.js'])) {
-    const code = readFileSync(path, 'utf8');
-    const file = ts.createSourceFile(path, code, ts.ScriptTarget.Latest, true);
+  const scripts = filesLike(`${PAGE}/**/*.js`)
+    .filter((path) => !path.startsWith(`${PAGE}/vendor/`) && path !== `${PAGE}/texts/texts.js`);
+  for (const file of parseFiles(scripts)) {
+    const [path, code] = [relative('.', file.fileName), file.text];
     const visit = (/** @type {ts.Node} */ node) => {
       const key = ts.isPropertyAccessExpression(node) && /^texts\.(\w+\.\w+)$/.exec(node.getText());
       if (key) {
@@ -132,8 +135,7 @@ async function checkPage() {
     };
     visit(file);
   }
-  for (const path of [`${PAGE}/index.html`,
-    ...ts.sys.readDirectory('frontend', ['.cpp'], [], [], 1)]) {
+  for (const path of [`${PAGE}/index.html`, ...filesLike('frontend/*.cpp')]) {
     const keys = /(?:data-(?:text|label|placeholder)="|\{\{|language, ")(\w+\.\w+)/g;
     const code = readFileSync(path, 'utf8');
     for (const [, key] of code.matchAll(keys)) use(path, key, false, []);
@@ -149,7 +151,7 @@ function checkMails() {
   const texts = sourceTexts(MAIL_TEXTS);
   /** @type {Set<string>} */
   const used = new Set();
-  for (const path of ts.sys.readDirectory('services/accounts', ['.cpp'])) {
+  for (const path of filesLike('services/accounts/**/*.cpp')) {
     const code = readFileSync(path, 'utf8');
     if (!/\bsay\(/.test(code)) continue;
     for (const [, key] of code.matchAll(/"([a-z]\w+\.[a-z]\w+)"/g)) {

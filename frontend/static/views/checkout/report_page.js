@@ -277,7 +277,7 @@ function billsOf(report) {
   const unlessZero = (/** @type {Row[]} */ ...rows) => (
     rows.filter(([, ...amounts]) => amounts.some((one) => one !== 0)));
   const names = { ...FREE_LINES, charge: texts.report.buyerCharges };
-  const kinds = /** @type {(keyof FREE_LINES)[]} */ (Object.keys(FREE_LINES));
+  const kinds = /** @type {(keyof typeof FREE_LINES)[]} */ (Object.keys(FREE_LINES));
   /** @type {Row[]} */
   const freeLines = kinds.map((kind) => [names[kind], report[kind]]);
   return [{

@@ -63,7 +63,7 @@ export class DeskStep {
 
   /** @returns {Decision} */
   read() {
-    const isEntered = this.#entered.root.hidden || this.#entered.control.checked;
+    const isEntered = Boolean(this.#entered.root.hidden) || this.#entered.control.checked;
     return {
       choice: { desk_payments_entered: isEntered },
       summary: isEntered ? texts.restore.deskDone : texts.restore.deskLater,

@@ -76,7 +76,7 @@ export class SalesPage {
     this.#notices.draw(this.#model);
     this.#steps.draw(this.#model, this.#progress.data ?? NO_PROGRESS, this.#setup.setup);
     // While the list of steps is shown, it has the primary action.
-    this.actions.classList.toggle('button-primary', this.#steps.root.hidden);
+    this.actions.classList.toggle('button-primary', Boolean(this.#steps.root.hidden));
   }
 
   #drawTrouble() {
