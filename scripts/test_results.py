@@ -14,11 +14,11 @@ from xml.etree import ElementTree
 SKIPPED = 77
 MAY_SKIP_IN_CI = {"compose", "plain_build"}  # they need a Docker engine
 # The summaries of unittest and node --test, which exit with 0 although a case was skipped.
-SKIPPED_CASES = re.compile(r"^(OK \(skipped=|(#|ℹ) skipped [1-9])", re.MULTILINE)
-REASON = re.compile(r"^skipped: (.+)|\.\.\. skipped (.+)|# SKIP (.+)", re.MULTILINE)
+SKIPPED_CASES = re.compile(r"^(OK \(skipped=|ℹ skipped [1-9])", re.MULTILINE)
+REASON = re.compile(r"^skipped: (.+)|\.\.\. skipped (.+)|^ *﹣ .*?ms\) # (.+)", re.MULTILINE)
 SEED = re.compile(r"GAVEL_TEST_SEED=\d+")
 # The numbers of cases in the summaries of doctest, unittest and node --test.
-CASES = re.compile(r"^(?:\[doctest\] test cases: +|Ran |(?:#|ℹ) tests )(\d+)", re.MULTILINE)
+CASES = re.compile(r"^(?:\[doctest\] test cases: +|Ran |ℹ tests )(\d+)", re.MULTILINE)
 SLOWEST_LISTED = 10
 
 # The budgets of .ci/run, in minutes on two cores with warm caches.

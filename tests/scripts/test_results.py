@@ -34,9 +34,9 @@ class Results(unittest.TestCase):
     def test_a_skipped_test_is_listed_with_its_reason_and_fails_only_ci(self):
         for script in ("echo 'skipped: no database'; echo more; exit 77",
                        "echo 'a ... skipped no database'; echo 'OK (skipped=1)'",
-                       "echo 'ok 1 - a # SKIP no database'; echo '# skipped 1'"):
+                       "echo '﹣ a (0.1ms) # no database'; echo 'ℹ skipped 1'"):
             with self.subTest(script):
-                file = self.results_of(good="echo '# skipped 0'", storage=script)
+                file = self.results_of(good="echo 'ℹ skipped 0'", storage=script)
                 listed = run(RESULTS, "skipped", file)
                 self.assertEqual(listed.returncode, 0)
                 self.assertEqual(listed.stdout.splitlines()[2:], ["  storage", "      no database"])
@@ -60,7 +60,7 @@ class Results(unittest.TestCase):
 
     def test_the_verdict_counts_the_cases_of_each_framework(self):
         file = self.results_of(cpp="echo '[doctest] test cases:  2000 | 2000 passed'",
-                               python="echo 'Ran 300 tests in 1.0s'", node="echo '# tests 40'",
+                               python="echo 'Ran 300 tests in 1.0s'", node="echo 'ℹ tests 40'",
                                simulator="true", lacking="exit 77")
         self.assertIn("Test files and programs: 6. Cases in them: 2,342.",
                       run(RESULTS, "verdict", file).stdout)
