@@ -107,7 +107,8 @@ export function staleDeclarations(paths, options) {
 function membersOf(exported, checker) {
   const code = checker.getTypeOfSymbol(exported).getSymbol()?.valueDeclaration?.resolve();
   if (code !== undefined && ts.isFunctionDeclaration(code)) {
-    return [...code.getText().matchAll(/\bthis(?:\.|\[')(\w+)(?:'\])? = /g)].map(([, name]) => name);
+    const assignments = code.getText().matchAll(/\bthis(?:\.|\[')(\w+)(?:'\])? = /g);
+    return Array.from(assignments, ([, name]) => name);
   }
   return checker.getDeclaredTypeOfSymbol(exported).getProperties().map(({ name }) => name);
 }

@@ -9,7 +9,8 @@ import { TypeFlags } from '@typescript/native/sync';
  * @param {import('@typescript/native/sync').Checker} checker
  */
 export function usesOfAny(source, checker) {
-  const nodes = nodesIn(source);
+  // A node without a position is one that the compiler has added.
+  const nodes = nodesIn(source).filter(({ pos }) => pos >= 0);
   const values = nodes.flatMap(valueUsedBy);
   const types = checker.getTypeAtLocation(values);
   const uses = [
