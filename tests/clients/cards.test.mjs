@@ -432,7 +432,8 @@ describe('cards', () => {
   it('a dispute counts if it has paid the cardholder in the currency of the sale', async () => {
     const prevented = (type) => ({
       status: 'prevented', payment_method_details: {
-        type: 'card', card: { brand: 'visa', case_type: type, network_reason_code: null },
+        type: 'card',
+        card: { brand: 'visa', network: 'visa', case_type: type, network_reason_code: null },
       },
     });
     for (const [members, status, balance, currency] of [

@@ -24,7 +24,7 @@ async function run(program, args, environment = {}) {
       cwd: HERE, env: { ...process.env, ...environment }, timeout: 120_000,
     });
   } catch (error) {
-    throw new Error(`${program}: ${error.stdout}${error.stderr}`);
+    throw new Error(`${program}: ${error.stdout}${error.stderr}`, { cause: error });
   }
 }
 
@@ -59,7 +59,8 @@ test('a generated client creates, bids, lists, streams and closes', async () => 
       output: { path: `${HERE}generated`, tsConfigPath: `${HERE}tsconfig.json` },
       logs: { level: 'silent', file: false },
     });
-    await run('node_modules/typescript/bin/tsc', ['--project', '.']);
+    // The package `typescript` is release 6, because openapi-ts fails with release 7.
+    await run('node_modules/@typescript/native/bin/tsc', ['--project', '.']);
     await run('generated/build/use_client.js', [], { GAVEL_URL: gavel.gatewayUrl });
   } finally {
     await gavel.dispose();

@@ -9,6 +9,8 @@ import { fileURLToPath } from 'node:url';
 import Stripe from 'stripe';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
+// The package stays at release 22. The types of release 23 lack `payment_method_types`, which the
+// server sends in this version of the API.
 const API_VERSION = '2025-08-27.basil';
 
 export function checkWithTypesOfStripe(fake, fileName) {
@@ -30,8 +32,8 @@ export function checkWithTypesOfStripe(fake, fileName) {
   mkdirSync(folder, { recursive: true });
   writeFileSync(`${folder}/${fileName}.mts`, [...lines].join('\n'));
   const { status, stdout } = spawnSync(process.execPath, [
-    'node_modules/typescript/bin/tsc', '--noEmit', '--strict', '--skipLibCheck',
-    '--module', 'nodenext', `${folder}/${fileName}.mts`,
+    'node_modules/@typescript/native/bin/tsc', '--ignoreConfig', '--noEmit', '--strict',
+    '--skipLibCheck', '--module', 'nodenext', `${folder}/${fileName}.mts`,
   ], { cwd: HERE, encoding: 'utf8' });
   assert.equal(status, 0, stdout);
 }
