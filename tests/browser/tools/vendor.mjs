@@ -2,21 +2,22 @@
 // Those that are published as UMD get a frame that makes them modules.
 
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
+
+import { transform } from 'esbuild';
 
 export const VENDOR = new URL('../../../frontend/static/vendor/', import.meta.url);
 const SCRIPTS = {
   'papaparse.js': 'papaparse/papaparse.min.js',
   'fflate.js': 'fflate/umd/index.js',
 };
-// Later versions of saxen do not install with Node.js 18.
 const MODULES = {
   'saxen.js': 'saxen/dist/index.js',
   'numfmt.js': 'numfmt/dist/index.js',
   'cbor.js': '@levischuck/tiny-cbor/esm/cbor/cbor.js',
   'cbor_internal.js': '@levischuck/tiny-cbor/esm/cbor/cbor_internal.js',
 };
-// This script sets a variable. Later versions have syntax that Safari 15.4 lacks.
+// This script sets a variable. Its classes have static blocks, which Safari 15.4 lacks, so esbuild
+// rewrites them. The lock file fixes the version of esbuild, because a test compares the result.
 const MESSAGES = { 'messageformat.js': 'intl-messageformat/intl-messageformat.iife.js' };
 // The packages that messageformat.js contains.
 const CONTAINED = ['fast-memoize', 'icu-messageformat-parser', 'icu-skeleton-parser']
@@ -42,7 +43,10 @@ export async function vendorFiles() {
         + 'export default module.exports;\n';
   }
   for (const [file, path] of Object.entries(MESSAGES)) {
-    files[file] = `${await scriptOf(path)}\nexport default IntlMessageFormat.IntlMessageFormat;\n`;
+    const { code } = await transform(await scriptOf(path), {
+      supported: { 'class-static-blocks': false }, charset: 'utf8',
+    });
+    files[file] = `${code}\nexport default IntlMessageFormat.IntlMessageFormat;\n`;
   }
   const paths = [...Object.values({ ...SCRIPTS, ...MODULES, ...MESSAGES }), ...CONTAINED];
   for (const name of new Set(paths.map((path) => /^(@[^/]+\/)?[^/]+/.exec(path)[0]))) {
@@ -53,7 +57,7 @@ export async function vendorFiles() {
   return files;
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   await mkdir(VENDOR, { recursive: true });
   for (const [name, text] of Object.entries(await vendorFiles())) {
     await writeFile(new URL(name, VENDOR), text);
