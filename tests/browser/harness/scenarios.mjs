@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import './no_browser.mjs';
 import { checkFaults } from '../servers/faults.mjs';
 import { GavelProcess } from '../servers/gavel_process.mjs';
 import { DashboardPage, launchBrowser } from './dashboard_page.mjs';

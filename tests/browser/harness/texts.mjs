@@ -3,6 +3,7 @@
 
 import { readFileSync } from 'node:fs';
 
+import './no_browser.mjs';
 import { addTexts, texts } from '../../../frontend/static/texts/texts.js';
 
 // The sections of the guests' file and of the staff's.
