@@ -2,7 +2,7 @@
 // (docs/api/proofs.md).
 
 import assert from 'node:assert/strict';
-import { createHash, webcrypto } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 
 import '../harness/texts.mjs';
@@ -101,8 +101,6 @@ scenario('maximum bids have receipts, and a sealed auction has a proof only afte
   });
 
 // ---- The check ----------------------------------------------------------------------
-
-globalThis.crypto ??= webcrypto; // Node.js 18 has no global crypto
 
 const hashOf = (line) => createHash('sha256').update(line).digest('hex');
 

@@ -370,8 +370,7 @@ scenario('a level without its star is a question that later entries wait for', a
   await expectGifts([500, 500, 250, 250, 250, 250, 75, 20]);
 
   // Setting the level answers the question, unless entries came in between.
-  let sendResponses;
-  const asked = new Promise((resolve) => { sendResponses = resolve; });
+  const { promise: asked, resolve: sendResponses } = Promise.withResolvers();
   await desk.page.route('**/orders', async (route) => {
     const response = await route.fetch();
     await asked;

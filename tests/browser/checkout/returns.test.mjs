@@ -427,8 +427,7 @@ testOnce('a refund proposes the tickets also if their seats arrive late', { time
   await room.api('POST', `invoices/${ann.number}/payments`, { amount: 200, method: 'cash' });
   const cleo = await room.visit('Cleo', 'clerk', billOf(room, ann));
   await cleo.shows('.party-details', '2 × Dinner');
-  let sendSeats;
-  const chosen = new Promise((resolve) => { sendSeats = resolve; });
+  const { promise: chosen, resolve: sendSeats } = Promise.withResolvers();
   await cleo.page.route('**/seats?buyer=*', (route) => chosen.then(() => route.continue()));
   await cleo.chooseMore(room.texts.checkout.refund);
   await cleo.part('[name="reduced"]').selectOption({ label: 'Order: 2 × Dinner' });

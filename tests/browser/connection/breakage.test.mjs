@@ -15,8 +15,7 @@ const { scenario, server } = scenarios();
 const behindProxy = { launch: () => SwitchingProxy.to(server().dashboardUrl) };
 
 {
-  let letThrough;
-  const held = new Promise((resolve) => { letThrough = resolve; });
+  const { promise: held, resolve: letThrough } = Promise.withResolvers();
   scenario('the page shows “Connecting” until the stream starts', async (dashboard) => {
     await expectText(dashboard.connection, 'Connecting…');
     await expectText(dashboard.page.locator('#auctions-empty'), 'Waiting for the server…');
@@ -77,8 +76,7 @@ scenario('a silent stream is replaced and resumed', async (dashboard, gavel) => 
     + streamEvent('a-log-10.2', 'history', happened('bid', 'bo bid $4.0'));
   // The stream resumes only after the history is read. A reconnect during that read repeats it, and
   // the empty history of this test would replace the events.
-  let resume;
-  const resumed = new Promise((resolve) => { resume = resolve; });
+  const { promise: resumed, resolve: resume } = Promise.withResolvers();
   const replies = replayed(async (answer) => {
     if (answer === 1) return streamEvent('a-log-9.0', 'snapshot', { auctions: [], events: [] });
     await resumed;
@@ -218,8 +216,7 @@ scenario('a view that cannot be loaded without a connection opens when it is bac
 // the page is loaded anew.
 {
   let isLost = true;
-  let noteLoss;
-  const lost = new Promise((resolve) => { noteLoss = resolve; });
+  const { promise: lost, resolve: noteLoss } = Promise.withResolvers();
   scenario('a view opens when the connection is back although one of its imports was lost',
     async (dashboard, proxy) => {
       await lost; // while the page loads its deferred features
@@ -246,8 +243,7 @@ scenario('a view that cannot be loaded without a connection opens when it is bac
 }
 
 {
-  let hold;
-  const held = new Promise((resolve) => { hold = resolve; });
+  const { promise: held, resolve: hold } = Promise.withResolvers();
   scenario('a view opens although its request fails only after the connection is back',
     async (dashboard, proxy) => {
       await dashboard.page.evaluate(() => { location.hash = '#/sell'; }); // go() would wait
@@ -324,8 +320,7 @@ scenario('after an hour of sleep the page reconnects at once and shows current d
   }, { newContext: true, beforeLoad: (page) => page.clock.install() });
 
 {
-  let release;
-  const released = new Promise((resolve) => { release = resolve; });
+  const { promise: released, resolve: release } = Promise.withResolvers();
   scenario('a page that sleeps while it loads shows the correct time',
     async (dashboard, gavel) => {
       await gavel.createAuction({ name: 'Slept early', starting_bid: 1, duration_seconds: 7_200 });

@@ -78,8 +78,7 @@ test('at the desk', async (t) => {
 
   await t.test('entries that are typed before the answer are entered in turn', async () => {
     await begin();
-    let answer;
-    const isAnswered = new Promise((resolve) => { answer = resolve; });
+    const { promise: isAnswered, resolve: answer } = Promise.withResolvers();
     await desk.page.route('**/guests?*', (route) => isAnswered.then(() => route.continue()));
     await desk.type('1\n101\n60\n2\n104\n70\n\n105\n80\n');
     answer();

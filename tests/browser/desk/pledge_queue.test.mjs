@@ -53,8 +53,7 @@ test('the queue of pledges', async (t) => {
 
   await t.test('lost answers are repeated after the clerk has left, and count once', async () => {
     const desk = await openDesk(at(sale, 'orders?item=2'));
-    let answered;
-    const repeated = new Promise((resolve) => { answered = resolve; });
+    const { promise: repeated, resolve: answered } = Promise.withResolvers();
     let isLost = true;
     await desk.page.route('**/orders', async (route) => {
       const response = await route.fetch();

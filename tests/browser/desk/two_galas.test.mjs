@@ -71,8 +71,7 @@ function withKeys(clerk) {
     },
     // The server gets these keys only after meanwhile() has run.
     async keysAhead(keys, meanwhile) {
-      let release;
-      const released = new Promise((resolve) => { release = resolve; });
+      const { promise: released, resolve: release } = Promise.withResolvers();
       await clerk.page.route(ACTS, (route) => released.then(() => route.fallback()));
       await clerk.page.keyboard.type(keys);
       await meanwhile();

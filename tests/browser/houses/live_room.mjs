@@ -101,8 +101,7 @@ export class LiveRoom {
     // The server gets no act before the keys are typed and meanwhile() has run.
     clerk.typeAhead = async (keys, meanwhile = () => {}) => {
       await clerk.ready();
-      let release;
-      const released = new Promise((resolve) => { release = resolve; });
+      const { promise: released, resolve: release } = Promise.withResolvers();
       const hold = (route) => released.then(() => route.fallback());
       await clerk.page.route(ACTS, hold);
       await clerk.typeBlindly(keys);

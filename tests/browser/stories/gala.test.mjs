@@ -302,8 +302,7 @@ testOnce('paddles that are typed ahead of lost answers count once each', { timeo
   for (const paddle of paddles) await room.seat(`Guest ${paddle}`, paddle);
   const cleo = await room.visit('Cleo', 'clerk', '#/operators/orders');
   await cleo.part('[name="bidder"]:focus').waitFor();
-  let release;
-  const typed = new Promise((resolve) => { release = resolve; });
+  const { promise: typed, resolve: release } = Promise.withResolvers();
   let firstKey;
   await cleo.page.route('**/orders', async (route) => {
     const key = route.request().headers()['idempotency-key'];
