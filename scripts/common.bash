@@ -8,7 +8,7 @@ gcc_version=16                     # the minimum in scripts/cmake/compiler.cmake
 cmake_version=4.4                  # the minimum in CMakeLists.txt
 node_version=26                    # the minimum in each package.json
 clang_version=22                   # for the address sanitizer, the fuzzers and clang-tidy
-compiler_megabytes=1200            # the most that one compiler takes
+compiler_megabytes=1300            # the most that one compiler takes
 proc=/proc cgroup=/sys/fs/cgroup   # a test replaces these
 
 # Debian packages. COMMAND:PACKAGE is installed only if there is no COMMAND on the PATH.

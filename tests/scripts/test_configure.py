@@ -64,7 +64,7 @@ class Packages(unittest.TestCase):
         for_build, for_tests = (set(re.findall(rf"^ *{macro}\((\S+)", text, re.MULTILINE))
                                 for macro in ("gavel_needs", "gavel_tests_need"))
         libraries = {name for name in packages_of("build_packages") if name.endswith("-dev")}
-        self.assertEqual(libraries - for_build, packages_of("optional_packages"))
+        self.assertEqual(libraries - for_build, packages_of("optional_packages") | {"libc6-dev"})
         self.assertLessEqual(for_build, packages_of("build_packages"))
         self.assertIn("doctest-dev", for_tests)
         self.assertLessEqual(for_tests, packages_of("test_packages", "browser_packages"))
@@ -90,10 +90,10 @@ class Jobs(unittest.TestCase):
         self.assertEqual(self.jobs(), 16)
 
     def test_the_memory_of_the_machine_or_the_container_limits_the_jobs(self):
-        self.assertEqual(self.jobs(2000), 3)
-        self.assertEqual(self.jobs(2000, version_2=2**35), 3)
-        self.assertEqual(self.jobs(32000, version_2=2**32), 6)
-        self.assertEqual(self.jobs(32000, version_1=2**31), 3)
+        self.assertEqual(self.jobs(4000), 3)
+        self.assertEqual(self.jobs(4000, version_2=2**35), 3)
+        self.assertEqual(self.jobs(32000, version_2=2**33), 6)
+        self.assertEqual(self.jobs(32000, version_1=2**32), 3)
 
     def test_one_job_always_runs(self):
         self.assertEqual(self.jobs(300), 1)

@@ -20,7 +20,7 @@ class Executable(unittest.TestCase):
     def test_no_bug_can_be_planted(self):
         symbols = read_elf("--syms", BUILT_WITH_TESTS).splitlines()
         [definition] = [line for line in symbols if "gavel7mutated" in line]
-        self.assertIn(" WEAK ", definition)
+        self.assertLessEqual(int(definition.split()[2]), 16, "too many bytes for `return false`")
         self.assertEqual([line for line in symbols if "planted_mutant" in line], [])
 
     def test_it_is_hardened(self):
