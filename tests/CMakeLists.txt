@@ -3,6 +3,8 @@ include(tiers/tiers.cmake)
 if(NOT doctest_FOUND)  # the default target then leaves out the unit tests
   add_library(doctest::doctest INTERFACE IMPORTED)
 endif()
+# For clang, Debian's doctest includes <ciso646>, which then prints a warning.
+target_compile_options(doctest::doctest INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-cpp>)
 add_library(doctest_main OBJECT EXCLUDE_FROM_ALL main.cpp)
 target_link_libraries(doctest_main PRIVATE doctest::doctest)
 gavel_optimize(doctest_main NONE)

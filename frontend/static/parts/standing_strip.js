@@ -14,12 +14,12 @@ const NAME_SHOWN = 40;
 
 export class StandingStrip {
   #standings;
-  #words = element('span');
+  #words = element('span', { className: 'data' });
   #bill = element('a', { href: '#/mine/purchases', textContent: texts.mine.seeBill });
 
   constructor(standings) {
     this.#standings = standings;
-    this.root = element('p', { className: 'standing data' }, this.#words);
+    this.root = element('p', { className: 'standing' }, this.#words);
   }
 
   // offer: see ownOffer(). paysOnline: she can pay by card, or her saved card is charged, so a

@@ -198,8 +198,9 @@ scenario('with thousands of lots and the benchmark running, the page stays calm'
     });
     await benchmark('--lean');
     await expectText(page.locator('.list-totals'), '3,000 open · 50 ended · 50 bids');
-    await benchmark('--duration', '1', '--warmup', '0', '--rate', '200');
-    await expectText(dashboard.cards.first().getByRole('heading'), /^(?!Lot )/);
+    // Its lots are first only while they are open, and it closes them at its end.
+    await Promise.all([benchmark('--duration', '4', '--warmup', '0', '--rate', '200'),
+      expectText(dashboard.cards.first().getByRole('heading'), /^(?!Lot )/)]);
     const { since, now, ...changes } = await page.evaluate(() => (
       { ...window.calm, now: performance.now() }));
     for (const [list, count] of Object.entries(changes)) {

@@ -64,13 +64,12 @@ test('the organiser’s story is the same beside her form, and with and without 
     'raised of €5,000', '<b>dinner</b>', 'Mill Bakery');
   await olga.press('Save');
   await olga.shows('.announcement form', 'Write a web address', 'Nothing was saved');
-  const asksBeforeReload = () => olga.page.evaluate(() => (
-    !dispatchEvent(new Event('beforeunload', { cancelable: true }))));
-  assert.equal(await asksBeforeReload(), true, 'the story is not saved');
+  await olga.page.reload();
+  await olga.shows('.announcement', 'changes that you have not saved', '<b>dinner</b>',
+    'Mill Bakery');
   await olga.part('[name="sponsor_url"]').first().fill('www.bakery.example');
   await olga.press('Save');
   await olga.shows('.house-form > .form-end', 'Saved.');
-  assert.equal(await asksBeforeReload(), false);
   await olga.inspect('public-page');
 
   await olga.go(staffPage('items'));

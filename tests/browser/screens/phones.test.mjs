@@ -82,7 +82,11 @@ scenario('a phone shows four lots, one filled button and each refusal, also on i
     beforeLoad: (page) => page.addInitScript(() => {
       delete AbortSignal.timeout;
       delete AbortSignal.any;
-      delete Element.prototype.checkVisibility;
+      // Playwright needs this one, so it is missing only for the page's own scripts.
+      const { checkVisibility } = Element.prototype;
+      Object.defineProperty(Element.prototype, 'checkVisibility', {
+        get: () => (new Error().stack.includes(location.origin) ? undefined : checkVisibility),
+      });
       delete Array.prototype.toSorted;
       delete HTMLFormElement.prototype.requestSubmit;
       // As on Android.

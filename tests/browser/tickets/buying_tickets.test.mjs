@@ -84,7 +84,9 @@ async function nameCompanion(sam) {
  * @param {Visitor} sam
  */
 async function scanAndAdmit(gala, sam) {
-  await sam.page.evaluate(() => window.scrollTo(0, 0)); // the masthead can cover the code
+  // After a reload, the page returns to where she was until she gives some input.
+  await sam.page.keyboard.press('Shift');
+  await sam.page.evaluate(() => window.scrollTo(0, 0));
   const input = await sam.part('.ticket-card').screenshot();
   const address = String(execFileSync('zbarimg', ['-q', '--raw', '--nodbus', 'png:-'], { input }));
   const clerk = await gala.visit('Cleo', 'clerk', new URL(address).hash);
