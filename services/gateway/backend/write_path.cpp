@@ -47,8 +47,8 @@ std::optional<StreamEventId> parse_tag(std::string_view tag) {
 WritePath::WritePath(ServiceClient& auctions, ServiceClient& bidding, const AuctionsView& view,
                      Options options)
     : auctions_{&auctions, "auction service"},
-      bidding_{&bidding, "bidding service", true},
-      coordinator_{options.coordinator, "coordinator", true, true},
+      bidding_{&bidding, "bidding service", limits::behind_cluster_timeout_ms},
+      coordinator_{options.coordinator, "coordinator", limits::behind_cluster_timeout_ms, true},
       view_(view),
       options_(std::move(options)) {}
 
@@ -143,10 +143,14 @@ void WritePath::send_or_put_to_vote(const JSONRequest& request, std::uint64_t au
                     std::move(callback));
     }
     const auto respond = std::make_shared<Callback>(std::move(callback));
-    auto put_to_vote = lifetime_.guard([this, request, auction_id, path, body, respond] {
+    const auto now_ms = [clock = options_.clock] { return clock ? clock->now_us() / 1'000 : 0; };
+    const std::int64_t end_ms = now_ms() + coordinator_.cluster_timeout_ms;
+    auto put_to_vote = lifetime_.guard([=, this] {
+        Target coordinator = coordinator_;  // both steps share one time limit
+        coordinator.cluster_timeout_ms = std::max<std::int64_t>(end_ms - now_ms(), 1);
         const nlohmann::json write{
             {"kind", "write"}, {"method", request.method()}, {"path", path}, {"body", body}};
-        send(coordinator_, request, auction_id, "/transactions", json_text(write),
+        send(coordinator, request, auction_id, "/transactions", json_text(write),
              std::exchange(*respond, nullptr));
     });
     send(auctions_, request, auction_id, std::move(path), std::move(body),
@@ -172,8 +176,8 @@ void WritePath::send(const Target& target, const JSONRequest& request, std::uint
 void WritePath::transmit(const Target& target, ServiceRequest&& outgoing,
                          std::optional<bool> without_bids, Callback callback) {
     const bool must_be_repeatable = target.is_transaction || options_.has_replicas();
-    if (must_be_repeatable && target.waits_for_cluster) {
-        outgoing.timeout_ms = limits::behind_cluster_timeout_ms;
+    if (must_be_repeatable && target.cluster_timeout_ms != 0) {
+        outgoing.timeout_ms = target.cluster_timeout_ms;
     }
     if (target.is_transaction) outgoing.method = "POST";
     const std::uint64_t number = must_be_repeatable ? add_write_number(outgoing) : 0;

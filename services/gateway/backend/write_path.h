@@ -56,7 +56,7 @@ class WritePath {
         // A client of the auction service, if the bidding service would only pass each bid on; else
         // null. Bids without a trace then go to this client directly.
         ServiceClient* behind_bidding = nullptr;
-        const Scheduler* clock = nullptr;  // null: bid_failures() notes nothing
+        const Scheduler* clock = nullptr;  // null: no time passes, and bid_failures() notes nothing
     };
 
     WritePath(ServiceClient& auctions, ServiceClient& bidding, const AuctionsView& view,
@@ -100,8 +100,9 @@ class WritePath {
     // A service that takes writes.
     struct Target {
         ServiceClient* client = nullptr;
-        const char* name = "";           // for clients
-        bool waits_for_cluster = false;  // until there is a leader, so its answer takes longer
+        const char* name = "";  // for clients
+        // Not 0 if it waits until a cluster has a leader, so that its answer takes longer.
+        std::int64_t cluster_timeout_ms = 0;
         bool is_transaction = false;
         bool is_for_bids = false;
     };
