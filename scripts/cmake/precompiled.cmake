@@ -8,7 +8,7 @@ include(CMakeDependentOption)
 cmake_dependent_option(GAVEL_PRECOMPILE "Precompile common headers" ON
   "CMAKE_CXX_COMPILER_ID STREQUAL Clang" OFF)
 
-# Defines a layer with these headers. It exists with and without optimization, which clang cannot mix.
+# Defines a layer with these headers. It exists for each level of optimization, since clang cannot mix them.
 function(gavel_add_layer layer)
   if(NOT GAVEL_PRECOMPILE)
     return()
@@ -25,7 +25,7 @@ function(gavel_add_layer layer)
     list(APPEND all_layers -include precompiled/${each}.h)
   endforeach()
   math(EXPR previous "${layer} - 1")
-  foreach(level O0 O2)
+  foreach(level O0 O1 O2)
     set(file ${PROJECT_BINARY_DIR}/precompiled/${layer}_${level}.pch)
     if(layer GREATER 0)
       set(base ${PROJECT_BINARY_DIR}/precompiled/${previous}_${level}.pch)
@@ -54,7 +54,7 @@ set(layer_of_gavel_auction_book 2)
 set(layer_of_gavel_auction_house 3)
 set(layer_of_gavel_settings 4)
 
-# Call it when the target has its links. `level` is O0 or O2.
+# Call it when the target has its links. `level` is O0, O1 or O2.
 function(gavel_use_precompiled target level)
   if(NOT GAVEL_PRECOMPILE)
     return()
