@@ -70,7 +70,7 @@ test('an address without a sale leads to its page of the likeliest sale', OPTION
     ['operators/item_import', pathOf({ sale: next }, 'item_import'), 'Import items'],
     ['sell', pathOf({ sale: next }, 'lots?lot=new'), 'Lots'],
     ['operators/settlement', pathOf(room, 'checkout?show=offers'), 'Checkout'],
-    [`sell/import?sale=${room.sale.id}`, pathOf(room, 'sell/import'), 'Sell'],
+    [`sell/import?sale=${room.sale.id}`, pathOf(room, 'sell/import'), 'Import lots'],
     [`operators/report?sale=${next.id}`, pathOf({ sale: next }, 'report'), 'Report'],
     ['operators/checkout?sale=', '#/operators/sales/none/settlement', 'Collection'],
     ['operators/sales/999/desk', '#/operators/sales/999/desk', 'Sale'],
