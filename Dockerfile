@@ -11,8 +11,7 @@ RUN micromamba create --yes --quiet --channel conda-forge --prefix /opt/gcc gxx=
 FROM debian:bookworm-slim AS tools
 COPY --from=downloads /opt/gcc /opt/gcc
 COPY --from=downloads /opt/cmake /opt/cmake
-RUN ln -s /opt/gcc/bin/g++ /opt/gcc/bin/ar /opt/gcc/bin/ranlib /opt/gcc/bin/strip \
-    /opt/cmake/bin/cmake /opt/cmake/bin/ctest /usr/local/bin/
+RUN ln -s /opt/gcc/bin/g++ /opt/cmake/bin/cmake /opt/cmake/bin/ctest /usr/local/bin/
 # With this option, the compiler uses Debian's headers and libraries.
 ENV CXXFLAGS=--sysroot=/
 

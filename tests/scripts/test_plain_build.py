@@ -56,8 +56,8 @@ class PlainBuild(unittest.TestCase):
     def test_the_usual_commands_build_and_pass_the_basic_tier(self):
         self.start_container()
         self.shell("ln -s /opt/npm/bin/npm-cli.js /usr/local/bin/npm; apt-get update -qq; "
-                   "apt-get install -qq --no-install-recommends libc6-dev libatomic1 make ccache "
-                   ">/dev/null")
+                   "apt-get install -qq --no-install-recommends binutils libc6-dev libatomic1 "
+                   "make ccache >/dev/null")
         advice = self.shell("cmake -S . -B build", status=1)
         [install] = re.findall(r"apt-get install .*", advice)
         self.shell(f"{install} -qq >/dev/null")
