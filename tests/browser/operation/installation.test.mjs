@@ -183,9 +183,10 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   await organiser.press(page, 'Back up to a folder instead');
   await fill(page, { 'Folder on the server': join(folder, 'saved') });
   await organiser.press(page, 'Test and save');
+  // Until the restart, the page can show a backup in the default folder.
+  await eventually(() => assert.ok(existsSync(join(folder, 'saved/backup.json'))), RESTART_MS);
   await expectText(partOf(page), /The last good backup is from/, RESTART_MS);
   await check(page, 'backup');
-  assert.ok(existsSync(join(folder, 'saved/backup.json')));
   await expectText(guest.connection, 'Live', RESTART_MS);
   // Without HTTPS, Chromium says that it ignores this header.
   assert.deepEqual([...desk.problems, ...guest.problems]
