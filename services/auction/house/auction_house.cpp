@@ -499,12 +499,17 @@ std::int64_t AuctionHouse::note_gateway_ms() {
     return std::clamp((*next_us - now_us) / 1'000 + 1, least_gateway_pause_ms, tick_ms);
 }
 
-// A failure, as on a full disk, only makes the next outage look longer.
+// A failure, as on a full disk, only makes the next outage look longer. But if a power cut loses
+// that the gateways were silent, the next process assumes that they served, so that is synced.
 void AuctionHouse::keep_served(const ServedTimes& times) {
     if (!store_) return;
     static_cast<void>(events_thread_->submit([this, times] {
+        constexpr std::int64_t silent_after_us = 3'000'000;  // a gateway reports every second
         try {
             store_->keep_served(times);
+            if (times.gateway_us != 0 && times.direct_us - times.gateway_us >= silent_after_us) {
+                store_->sync();
+            }
         } catch (const StorageError& error) {
             service_logger("auction_service")->log(LogLevel::debug, "{}", error.what());
         }
