@@ -13,6 +13,7 @@ proc=/proc cgroup=/sys/fs/cgroup   # a test replaces these
 
 # Debian packages. COMMAND:PACKAGE is installed only if there is no COMMAND on the PATH.
 build_packages=(ccache:ccache ninja:ninja-build mold:mold ar:binutils pkg-config:pkg-config
+    make:make  # link-time optimization runs its jobs with it
     libc6-dev libcli11-dev
     libcpp-httplib-dev nlohmann-json3-dev libspdlog-dev libsqlite3-dev libssl-dev libqrencode-dev
     libcctz-dev tzdata libcurl4-openssl-dev libdeflate-dev libpq-dev libutf8proc-dev libzstd-dev zlib1g-dev
