@@ -146,8 +146,14 @@ class TwoServicesTest(PostgresTest):
         auctions = self.gavel.auctions()
         ledger.check(self, auctions)
         self.gavel.settled_history()
-        wait_for(lambda: events_by_auction(self.whole_history()) ==
-                 expected_events(self.gavel.auctions()), 30, "auctions and history agree")
+
+        def events() -> dict:
+            """A slow failover is an outage, after which Gavel extends the timed lots."""
+            return events_by_auction([event for event in self.whole_history()
+                                      if event["event_type"] != "extended"])
+
+        wait_for(lambda: events() == expected_events(self.gavel.auctions()), 30,
+                 "auctions and history agree")
         bids = [[auction["id"], bid["bidder"], bid["amount"]]
                 for auction in auctions for bid in auction["bids"]]
 

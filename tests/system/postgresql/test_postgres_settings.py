@@ -10,7 +10,7 @@ import subprocess
 import unittest
 
 from harness.command import run_gavel
-from harness.gavel_process import free_port
+from harness.gavel_process import OPERATOR, free_port
 from harness.http_client import HOST, call
 from harness.postgres import PROGRAMS, PgBouncer
 from harness.program import extended, main
@@ -198,6 +198,7 @@ class Encodings(SettingsTest):
         subprocess.run([PROGRAMS / "psql", url, "--no-psqlrc", "--set=ON_ERROR_STOP=1"],
                        input=dump, check=True, capture_output=True)
         gavel = self.platform_on(url)
+        self.assert_answer(gavel.call("POST", "/api/restore/confirm", {}, OPERATOR), 200)
         name = "Café 5 € \U0001f528 \u0000"
         gavel.bid(gavel.create(name)["id"], "ann", 60)
         sql = "SELECT encode(convert_to(name, 'UTF8'), 'hex'), current_bid::int FROM gavel.auctions"
