@@ -4,9 +4,8 @@ if(NOT doctest_FOUND)  # the default target then leaves out the unit tests
   add_library(doctest::doctest INTERFACE IMPORTED)
 endif()
 # Debian's doctest uses __COUNTER__, and for clang it includes <ciso646>. clang warns of both.
-target_compile_options(doctest::doctest INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-cpp>)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND GAVEL_COMBINE_SOURCES)  # scripts/linters/tidy adds it itself
-  target_compile_options(doctest::doctest INTERFACE -Wno-c2y-extensions)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  target_compile_options(doctest::doctest INTERFACE -Wno-cpp -Wno-c2y-extensions)
 endif()
 add_library(doctest_main OBJECT EXCLUDE_FROM_ALL main.cpp)
 target_link_libraries(doctest_main PRIVATE doctest::doctest)
