@@ -96,7 +96,7 @@ TEST_CASE("a bill is a table in HTML, and has a line for each row in plain text"
                          "Total: €119.00\n") != std::string::npos);
 }
 
-TEST_CASE("a discount on a premium is told apart from one on its lot") {
+TEST_CASE("a mail labels a discount on the premium differently from a discount on the lot") {
     nlohmann::json line =
         parse_json(R"({"kind": "discount", "text": "1. Vase", "reduces": {"auction_id": "1"}})");
     CHECK(line_text(head_for("en"), line) == "Discount, 1. Vase");

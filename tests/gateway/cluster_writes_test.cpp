@@ -17,6 +17,7 @@
 #include "services/auction/auction_service.h"
 #include "services/bidding/bidding_service.h"
 #include "services/gateway/backend/write_path.h"
+#include "tests/support/fake_service_client.h"
 #include "tests/support/manual_scheduler.h"
 #include "tests/support/test_host.h"
 
@@ -134,30 +135,20 @@ class Cluster {
     std::unique_ptr<WritePath> writes_;
 };
 
-// Keeps each request until the test answers it.
-struct HoldingClient : ServiceClient {
-    void send(ServiceRequest request, Callback callback) override {
-        timeout_ms = request.timeout_ms;
-        answer = std::move(callback);
-    }
-
-    std::int64_t timeout_ms = 0;
-    Callback answer;
-};
-
 TEST_CASE("a vote gets the time that the refusal of the direct write has left") {
     testing::ManualScheduler scheduler;
     const AuctionsView view(scheduler);
-    HoldingClient auctions;
-    HoldingClient coordinator;
+    testing::FakeServiceClient auctions;
+    testing::FakeServiceClient coordinator;
     WritePath writes(auctions, auctions, view, {.coordinator = &coordinator, .clock = &scheduler});
     writes.send_body({"PATCH", "/x", "", {}}, "/auctions/1", 1, [](const Response&) {});
 
     scheduler.advance_ms(1'600);
     Response refusal = JSONResponse::error(409, "a participant must vote");
     refusal.headers.set(error_header, "needs_transaction");
-    auctions.answer({ServiceFailure::none, std::move(refusal)});
-    CHECK(coordinator.timeout_ms == limits::behind_cluster_timeout_ms - 1'600);
+    auctions.answer(std::move(refusal));
+    REQUIRE(coordinator.waiting() == 1);
+    CHECK(coordinator.last().timeout_ms == limits::behind_cluster_timeout_ms - 1'600);
 }
 
 TEST_CASE("a write whose answers get lost takes effect once, and its client gets the result") {

@@ -499,8 +499,8 @@ std::int64_t AuctionHouse::note_gateway_ms() {
     return std::clamp((*next_us - now_us) / 1'000 + 1, least_gateway_pause_ms, tick_ms);
 }
 
-// A failure, as on a full disk, only makes the next outage look longer. But if a power cut loses
-// that the gateways were silent, the next process assumes that they served, so that is synced.
+// A failed write only makes the next outage look longer. While no gateway reports, the times are
+// synced, because a process that has lost them assumes that a gateway served until the last entry.
 void AuctionHouse::keep_served(const ServedTimes& times) {
     if (!store_) return;
     static_cast<void>(events_thread_->submit([this, times] {

@@ -70,6 +70,7 @@ test('the organiser’s story is the same beside her form, and with and without 
   await olga.part('[name="sponsor_url"]').first().fill('www.bakery.example');
   await olga.press('Save');
   await olga.shows('.house-form > .form-end', 'Saved.');
+  await olga.page.getByText('changes that you have not saved').waitFor({ state: 'hidden' });
   await olga.inspect('public-page');
 
   await olga.go(staffPage('items'));
