@@ -1,4 +1,4 @@
-gavel_library(gavel_base FULL FOLDER base LINKS OpenSSL::Crypto nlohmann_json::nlohmann_json)
+gavel_library(gavel_base NORMAL FOLDER base LINKS OpenSSL::Crypto nlohmann_json::nlohmann_json)
 gavel_library(gavel_zones LIGHT FOLDER zones LINKS ${CCTZ_LIBRARY})
 gavel_library(gavel_formats LIGHT FOLDER formats
   LINKS gavel_base PkgConfig::qrencode ${ICAL_LIBRARY} ${PNG_LIBRARY})
@@ -8,12 +8,12 @@ gavel_library(gavel_logging LIGHT FOLDER logging LINKS gavel_base spdlog::spdlog
 gavel_library(gavel_metrics NORMAL FOLDER metrics LINKS PkgConfig::prometheus)
 gavel_library(gavel_storage NORMAL FOLDER storage
   LINKS gavel_base gavel_logging SQLite3::SQLite3 PkgConfig::zstd)
-gavel_library(gavel_http FULL FOLDER http http/routing http/tracing
+gavel_library(gavel_http NORMAL FOLDER http http/routing http/tracing
   LINKS gavel_base gavel_logging gavel_metrics gavel_runtime ZLIB::ZLIB PkgConfig::libdeflate)
 gavel_library(gavel_texts LIGHT FOLDER texts LINKS gavel_http PkgConfig::icu)
 gavel_library(gavel_http_tls NORMAL FOLDER http/tls LINKS gavel_base gavel_logging OpenSSL::SSL)
 gavel_library(gavel_http_client NORMAL FOLDER http/client LINKS gavel_http gavel_http_tls)
-gavel_library(gavel_http_server FULL FOLDER http/server LINKS gavel_http gavel_http_tls)
+gavel_library(gavel_http_server NORMAL FOLDER http/server LINKS gavel_http gavel_http_tls)
 gavel_library(gavel_host LIGHT FOLDER host LINKS gavel_http_client gavel_http_server gavel_storage)
 gavel_library(gavel_programs LIGHT FOLDER programs LINKS gavel_runtime)
 gavel_library(gavel_postgres LIGHT FOLDER postgres LINKS gavel_http PkgConfig::libpq)

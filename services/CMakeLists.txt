@@ -13,7 +13,7 @@ block()
   target_sources(gavel_api_document PRIVATE ${folder}/operations.cpp)
 endblock()
 gavel_library(gavel_api NORMAL FOLDER contract/api LINKS gavel_http_client gavel_api_document)
-gavel_library(gavel_contract FULL FOLDER contract
+gavel_library(gavel_contract NORMAL FOLDER contract
   LINKS gavel_api gavel_http_client gavel_storage gavel_texts gavel_mail_texts PkgConfig::utf8proc
         gavel_formats)
 

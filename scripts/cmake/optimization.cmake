@@ -1,12 +1,10 @@
 # Each target names how much optimization it is worth:
 #
-#   FULL    loops over the bytes of every request and event
-#   NORMAL  the other code that runs for each bid
+#   NORMAL  the code that runs for each bid
 #   MIXED   handlers, of which bids pass only a few: LIGHT, but NORMAL with link-time optimization
 #   LIGHT   code that bids pass in batches or not at all, and the simulator of servers
 #   NONE    unit tests
 #
-set(options_FULL -O2)
 set(options_NORMAL -O2)
 set(options_LIGHT -O1)
 set(options_NONE -O0)
@@ -16,7 +14,6 @@ set(options_MIXED ${options_LIGHT})
 # which shortens the link, and the compiler's cache shares them with the usual build.
 if(GAVEL_LTO)
   list(APPEND options_NORMAL -flto=auto)
-  set(options_FULL ${options_NORMAL})
   set(options_MIXED ${options_NORMAL})
   add_link_options(-flto=auto)
 endif()
@@ -28,7 +25,7 @@ set(optimized_with_sanitizers gavel_base gavel_raft gavel_auction_rules gavel_au
 # Call it when the target has its links.
 function(gavel_optimize target degree)
   if(NOT DEFINED options_${degree})
-    message(FATAL_ERROR "${target}: the optimization is FULL, NORMAL, MIXED, LIGHT or NONE, not ${degree}")
+    message(FATAL_ERROR "${target}: the optimization is NORMAL, MIXED, LIGHT or NONE, not ${degree}")
   endif()
   if(GAVEL_SANITIZE AND target IN_LIST optimized_with_sanitizers)
     set(degree LIGHT)
@@ -50,5 +47,5 @@ function(gavel_link_optimized_first program)
     list(APPEND objects_${degree} $<TARGET_OBJECTS:${library}>)
   endforeach()
   target_link_options(${program} PRIVATE
-    ${objects_FULL} ${objects_NORMAL} ${objects_MIXED} ${objects_LIGHT})
+    ${objects_NORMAL} ${objects_MIXED} ${objects_LIGHT})
 endfunction()
