@@ -32,24 +32,24 @@ enum class BuyNowPolicy : std::uint8_t {
 // In a create command, `opens_at_us` and the hard end of `soft_close` are Unix times. When the book
 // creates the auction, it converts them to the auction's own clock (book/auction.h).
 struct AuctionRules {
-    Format format = Format::english;
     std::optional<Currency> currency;
     std::string seller;  // cannot bid; "": not given
     Increments increments;
-    bool proxy = false;            // bidders can give a maximum
     std::optional<Money> reserve;  // secret until the end; `reserve_met` is public
     std::optional<Money> buy_now_price;
-    BuyNowPolicy buy_now_policy = BuyNowPolicy::until_first_bid;
     std::optional<SoftClose> soft_close;
     std::int64_t opens_at_us = 0;  // 0: at once
     std::optional<DutchFall> dutch;
+    // Of a live lot: bids are for one unit, and the buyer pays for all. 0 is 1.
+    std::int64_t units = 0;
+    Format format = Format::english;
+    BuyNowPolicy buy_now_policy = BuyNowPolicy::until_first_bid;
+    bool proxy = false;        // bidders can give a maximum
     bool retractions = false;  // bids can be retracted
     // Each change of the leader extends a soft close, also if the price does not rise. The log's
     // owner sets it for new lots; older ones keep their rule.
     bool new_leaders_extend = false;
-    bool is_live = false;  // an auctioneer calls it (live/hammer.h); only in a sale
-    // Of a live lot: bids are for one unit, and the buyer pays for all. 0 is 1.
-    std::int64_t units = 0;
+    bool is_live = false;        // an auctioneer calls it (live/hammer.h); only in a sale
     bool bids_on_steps = false;  // bids and maximums must lie on the steps (steps.h)
     bool operator==(const AuctionRules&) const = default;
 
