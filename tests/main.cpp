@@ -1,11 +1,11 @@
 #define DOCTEST_CONFIG_IMPLEMENT_WITH_MAIN
 #include <doctest/doctest.h>
 
-namespace gavel {
+namespace gavel::auction {
 
-// Replaces the server's definition (common/base/mutant.h).
+// Replaces the server's definition (services/auction/book/invariants/invariants.h).
 bool checks_book_invariants() {
     return true;
 }
 
-}  // namespace gavel
+}  // namespace gavel::auction

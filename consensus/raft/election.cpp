@@ -1,7 +1,6 @@
 #include <algorithm>
 #include <cassert>
 
-#include "common/base/mutant.h"
 #include "consensus/raft/raft_core.h"
 
 // Elections: paper 5.2 and 5.4.1; PreVote, thesis 9.6; CheckQuorum, thesis 6.2; leadership
@@ -112,18 +111,13 @@ void RaftCore::ask_for_votes(MessageType type, Term term, bool transfer) {
     }
 }
 
-LogPosition RaftCore::last_for_votes() const {
-    if (mutated("vote_against_empty_log") && log_.holds_no_entries()) return {};
-    return log_.last();
-}
-
 // Figure 2, RequestVote, 2. A pre-vote follows the same rules and changes nothing.
 void RaftCore::handle_vote_request(const Message& message) {
     const bool is_pre_vote = message.type == MessageType::pre_vote_request;
-    const bool is_free =
-        hard_state_.vote == message.from || (hard_state_.vote == no_node && leader_ == no_node) ||
-        (is_pre_vote && message.term > hard_state_.term) || mutated("second_leader_accepted");
-    const bool grant = is_free && message.log.at_least_as_up_to_date_as(last_for_votes());
+    const bool is_free = hard_state_.vote == message.from ||
+                         (hard_state_.vote == no_node && leader_ == no_node) ||
+                         (is_pre_vote && message.term > hard_state_.term);
+    const bool grant = is_free && message.log.at_least_as_up_to_date_as(log_.last());
 
     auto answer = message_to(
         message.from, is_pre_vote ? MessageType::pre_vote_response : MessageType::vote_response);
@@ -177,7 +171,7 @@ void RaftCore::become_leader() {
 }
 
 void RaftCore::tick_leader() {
-    if (!quorum_heard_within(config_.election_ticks_max) && !mutated("deaf_leader_stays")) {
+    if (!quorum_heard_within(config_.election_ticks_max)) {
         return become_follower(hard_state_.term, no_node);
     }
     if (transfer_target_ != no_node && ++transfer_elapsed_ >= config_.election_ticks_min) {

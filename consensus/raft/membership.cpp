@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "common/base/bytes.h"
-#include "common/base/mutant.h"
 #include "consensus/raft/raft_core.h"
 
 namespace gavel::raft {
@@ -126,10 +125,10 @@ Proposed RaftCore::change_membership(const MembershipChange& change) {
     auto answer = check_may_propose();
     if (answer.refusal != ProposeError::none) return answer;
     // Otherwise two leaders of different terms could use majorities without a common node.
-    if (!committed_own_term() && !mutated("change_before_own_commit")) {
+    if (!committed_own_term()) {
         return {ProposeError::not_ready, "the leader has not committed an entry of its term yet"};
     }
-    if (change_is_pending() && !mutated("change_before_own_commit")) {
+    if (change_is_pending()) {
         return {ProposeError::change_pending, "another change is not committed yet"};
     }
     std::string why;
@@ -139,7 +138,7 @@ Proposed RaftCore::change_membership(const MembershipChange& change) {
     if (change.kind == MembershipChange::Kind::promote && !has_caught_up(change.id)) {
         return {ProposeError::unsafe, "the node has not caught up yet"};
     }
-    if (changed->voters() != voters_ && !mutated("change_without_majority")) {
+    if (changed->voters() != voters_) {
         why = why_no_majority_answers(*changed);
         if (!why.empty()) return {ProposeError::unsafe, why};
     }

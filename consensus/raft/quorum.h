@@ -4,7 +4,6 @@
 #include <cstddef>
 #include <vector>
 
-#include "common/base/mutant.h"
 #include "consensus/raft/types.h"
 
 // The arithmetic of majorities. Two majorities of the same nodes have a node in common; all
@@ -43,7 +42,7 @@ class VoteTally {
 
     void record(NodeId voter, bool granted) {
         for (const auto& answer : answers_) {
-            if (answer.voter == voter && !mutated("vote_counted_by_message")) return;
+            if (answer.voter == voter) return;
         }
         answers_.push_back({voter, granted});
     }

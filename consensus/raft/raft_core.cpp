@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <cassert>
 
-#include "common/base/mutant.h"
-
 namespace gavel::raft {
 
 RaftCore::RaftCore(const Config& config, Restored restored, std::uint64_t seed)
@@ -212,7 +210,6 @@ Ready RaftCore::take_ready() {
 
 PersistBatch RaftCore::next_batch() {
     batch_in_write_ = BatchInWrite{hard_state_, install_};
-    plant_term_and_vote_apart();
     PersistBatch batch;
     if (!(batch_in_write_->hard_state == durable_hard_state_)) {
         batch.hard_state = batch_in_write_->hard_state;
@@ -221,19 +218,7 @@ PersistBatch RaftCore::next_batch() {
     batch.install = std::exchange(install_, nullptr);
     batch.entries = log_.take_unwritten();
     batch.then_send = std::exchange(when_durable_, {});
-    plant_ack_before_fsync(batch);
     return batch;
-}
-
-void RaftCore::plant_term_and_vote_apart() {
-    if (!mutated("term_and_vote_apart")) return;
-    if (hard_state_.term == durable_hard_state_.term) return;
-    batch_in_write_->hard_state.vote = no_node;
-}
-
-void RaftCore::plant_ack_before_fsync(PersistBatch& batch) {
-    if (!mutated("ack_before_fsync")) return;
-    for (auto& message : std::exchange(batch.then_send, {})) send(std::move(message));
 }
 
 Message RaftCore::message_to(NodeId to, MessageType type) const {

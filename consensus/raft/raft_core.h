@@ -293,7 +293,6 @@ class RaftCore {
     void become_leader();
     void tick_leader();
     bool quorum_heard_within(std::uint64_t ticks) const;
-    LogPosition last_for_votes() const;
     void maybe_finish_transfer();
     void handle_timeout_now(const Message& message);
 
@@ -315,7 +314,6 @@ class RaftCore {
     bool wants_flush(NodeId id, const Progress& progress) const;
     void flush(NodeId to, Progress& progress);
     void send_append(NodeId to, Progress& progress, std::vector<Entry> entries);
-    Index own_match() const;
 
     // snapshots.cpp
     void flush_snapshot(NodeId to, Progress& progress);
@@ -341,12 +339,6 @@ class RaftCore {
     std::string why_no_majority_answers(const Membership& changed) const;
     bool change_is_pending() const { return memberships_.back().first > commit_; }
     void step_down_if_removed();
-
-    // Planted bugs (common/base/mutant.h); each is beside the code that it breaks.
-    void plant_term_and_vote_apart();
-    void plant_ack_before_fsync(PersistBatch& batch);
-    void plant_truncate_on_match(const std::vector<Entry>& entries);
-    bool plant_lease_read_after_pause(const WaitingRead& read);
 
     Config config_;
     Random random_;

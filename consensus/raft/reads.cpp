@@ -1,4 +1,3 @@
-#include "common/base/mutant.h"
 #include "consensus/raft/raft_core.h"
 
 // Linearizable reads without the log: ReadIndex, thesis 6.4.
@@ -21,18 +20,9 @@ Proposed RaftCore::read(std::uint64_t context) {
 
 ProposeError RaftCore::add_read(const WaitingRead& read) {
     if (reads_.size() >= limits::max_waiting_reads) return ProposeError::overloaded;
-    if (plant_lease_read_after_pause(read)) return ProposeError::none;
     reads_.add(read);
     maybe_begin_round();
     return ProposeError::none;
-}
-
-// Answers without a round, by the leader's own clock. Returns true when it has answered.
-bool RaftCore::plant_lease_read_after_pause(const WaitingRead& read) {
-    if (!mutated("lease_read_after_pause") || !committed_own_term()) return false;
-    if (!quorum_heard_within(config_.election_ticks_min)) return false;
-    answer_read(read, commit_);
-    return true;
 }
 
 bool RaftCore::committed_own_term() const {
@@ -42,7 +32,7 @@ bool RaftCore::committed_own_term() const {
 // Sends a heartbeat to every node; the answers of a majority confirm that this one still leads.
 void RaftCore::maybe_begin_round() {
     if (!is_leader() || !reads_.wants_round()) return;
-    if (!committed_own_term() && !mutated("read_before_own_commit")) return;
+    if (!committed_own_term()) return;
     reads_.begin_round(commit_);
     for (auto& [id, progress] : peers_) progress.heartbeat_due = true;
     maybe_end_round();

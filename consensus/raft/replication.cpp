@@ -2,7 +2,6 @@
 #include <cassert>
 #include <tuple>
 
-#include "common/base/mutant.h"
 #include "consensus/raft/raft_core.h"
 
 // Replication and commit: paper 5.3 and 5.4.2; pipelining and the leader's disk, thesis 10.2.1.
@@ -38,10 +37,8 @@ void RaftCore::append_own(EntryKind kind, Payload payload) {
 // ---- at a follower -----------------------------------------------------------------------------
 
 void RaftCore::handle_append_request(Message& message) {
-    if (is_leader() || (leader_ != no_node && leader_ != message.from)) {
-        // A term has one leader (Election Safety, figure 3): the message is invalid.
-        if (!mutated("second_leader_accepted") || is_leader()) return;
-    }
+    // A term has one leader (Election Safety, figure 3): the message is invalid.
+    if (is_leader() || (leader_ != no_node && leader_ != message.from)) return;
     follow(message.from);
     check_acknowledged(message);
 
@@ -60,8 +57,7 @@ void RaftCore::handle_append_request(Message& message) {
     } else {
         append_entries(message.entries);
         answer.log.index = last_new;
-        const auto known = mutated("commit_past_new_entries") ? log_.last_index() : last_new;
-        commit_to(std::min(message.commit, known));
+        commit_to(std::min(message.commit, last_new));
     }
     const auto last_needed = answer.log.index;
     send_when_durable(std::move(answer), last_needed);
@@ -70,7 +66,7 @@ void RaftCore::handle_append_request(Message& message) {
 // An acknowledged entry may be committed because this node has it. If the entry is lost here, a
 // majority with this node could elect a leader without it.
 void RaftCore::check_acknowledged(const Message& message) const {
-    if (message.acknowledged <= log_.last_index() || mutated("forgets_acknowledged")) return;
+    if (message.acknowledged <= log_.last_index()) return;
     throw InvariantBroken("this node has acknowledged entry " +
                           std::to_string(message.acknowledged) + ", but its log ends at entry " +
                           std::to_string(log_.last_index()) +
@@ -98,15 +94,6 @@ void RaftCore::append_entries(std::vector<Entry>& entries) {
         }
         log_.append(std::move(entry));
     }
-    plant_truncate_on_match(entries);
-}
-
-void RaftCore::plant_truncate_on_match(const std::vector<Entry>& entries) {
-    if (!mutated("truncate_on_match") || entries.empty()) return;
-    const auto last = entries.back().index;
-    if (last >= log_.last_index() || last < commit_ || last <= log_.base().index) return;
-    log_.truncate_from(last + 1);
-    drop_memberships_from(last + 1);
 }
 
 // ---- at the leader -----------------------------------------------------------------------------
@@ -127,12 +114,6 @@ void RaftCore::handle_append_response(const Message& message) {
     if (is_leader()) maybe_finish_transfer();
 }
 
-// The leader counts its own entries once its disk has them, although it sends them to the followers
-// earlier (thesis 10.2.1).
-Index RaftCore::own_match() const {
-    return mutated("ack_before_fsync") ? log_.last_index() : log_.durable_index();
-}
-
 // Figure 2, last rule for leaders: commits an entry that a majority has and that is of the leader's
 // own term. All earlier entries are committed with it (paper 5.4.2, figure 8).
 void RaftCore::maybe_commit() {
@@ -140,14 +121,16 @@ void RaftCore::maybe_commit() {
     matches.reserve(voters_.size());
     for (const auto voter : voters_) {
         if (voter == config_.id) {
-            matches.push_back(own_match());
+            // The leader counts its own entries once its disk has them, although it sends them to
+            // the followers earlier (thesis 10.2.1).
+            matches.push_back(log_.durable_index());
         } else if (const auto* progress = peer(voter)) {
             matches.push_back(progress->match());
         }
     }
     const auto index = majority_index(matches);
     if (index <= commit_) return;
-    if (log_.term_at(index) != hard_state_.term && !mutated("commit_of_earlier_term")) return;
+    if (log_.term_at(index) != hard_state_.term) return;
     commit_to(index);
     maybe_begin_round();
     step_down_if_removed();

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <limits>
 
-#include "common/base/mutant.h"
-
 namespace gavel::table_log {
 
 // ---- For the users of the log ------------------------------------------------------------------
@@ -101,13 +99,6 @@ void TableLogCore::finished(Result result, std::int64_t now_us) {
         case Result::Outcome::unknown:
             retry_at_us_ = now_us + options_.retry_us;
             quiet_beats_ = 0;  // the database may have been down for the owner, too
-            if (finished == Running::insert && mutated("reads_after_lost_answer")) {
-                must_read_ = true;
-            }
-            if (unsettled_ && !unsettled_->begins_epoch && mutated("extends_batches")) {
-                const auto added = next_batch().records;
-                unsettled_->records.insert(unsettled_->records.end(), added.begin(), added.end());
-            }
             break;
         case Result::Outcome::gone:
             throw LogUnusable(
@@ -116,11 +107,7 @@ void TableLogCore::finished(Result result, std::int64_t now_us) {
                 "and restore it, or move the data folder away to continue without the entries");
         case Result::Outcome::conflict:
             answered_us_ = begun_us_;
-            if (mutated("trusts_conflicts") && !unsettled_->begins_epoch) {
-                inserted();
-            } else {
-                must_read_ = true;
-            }
+            must_read_ = true;
             break;
         case Result::Outcome::committed:
             answered_us_ = begun_us_;
@@ -163,8 +150,6 @@ void TableLogCore::take(Page page) {
     if (unsettled_ && !page.entries.empty()) {
         // One transaction adds a batch, so all of its entries are there or none.
         if (is_own(page) && unsettled_->begins_epoch) own_epoch_ = unsettled_->epoch;
-        unsettled_.reset();
-    } else if (unsettled_ && mutated("reads_after_lost_answer")) {
         unsettled_.reset();
     }
     for (auto& entry : page.entries) add_safe(std::move(entry));

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "common/base/mutant.h"
-
 namespace gavel::two_phase {
 
 Message Coordinator::message(MessageType type, const Open& open, const std::string& to) const {
@@ -29,9 +27,7 @@ void Coordinator::begin(const Transaction& transaction, std::int64_t now_us) {
 void Coordinator::ask_for_votes(const Open& open, bool of_added) {
     const Transaction& transaction = open.transaction;
     for (const auto& participant : transaction.participants) {
-        const bool is_added =
-            transaction.added.contains(participant) && !mutated("added_is_asked_first");
-        if (is_added != of_added) continue;
+        if (transaction.added.contains(participant) != of_added) continue;
         Message request = message(MessageType::vote_request, open, participant);
         request.names.insert(transaction.participants.begin(), transaction.participants.end());
         out_.messages.push_back(std::move(request));
@@ -39,10 +35,7 @@ void Coordinator::ask_for_votes(const Open& open, bool of_added) {
 }
 
 bool Coordinator::Open::is_unanimous() const {
-    const auto everybody = transaction.participants.size();
-    if (mutated("vote_counted_by_message")) return votes >= everybody;
-    if (mutated("commit_by_majority")) return agreed.size() > everybody / 2;
-    return agreed.size() == everybody;
+    return agreed.size() == transaction.participants.size();
 }
 
 void Coordinator::step(const Message& answer) {
@@ -58,7 +51,6 @@ void Coordinator::step(const Message& answer) {
                 open.deadline_us = now_us_ + config_.vote_time_us;
                 ask_for_votes(open, true);
             }
-            if (mutated("vote_counted_by_message")) ++open.votes;
             if (open.is_unanimous()) commit(open);
             break;
         case MessageType::vote_abort:
@@ -107,9 +99,7 @@ void Coordinator::tick(std::int64_t now_us) {
         const bool is_over = now_us >= open.deadline_us;
         if (open.phase == Phase::committing) {
             if (is_over) {
-                const auto kind = mutated("unknown_reported_as_abort") ? Result::Kind::missing
-                                                                       : Result::Kind::unknown;
-                out_.results.push_back({current->first, kind, {}});
+                out_.results.push_back({current->first, Result::Kind::unknown, {}});
                 open_.erase(current);
             } else if (std::exchange(open.sends_again, false)) {
                 out_.messages.push_back(
@@ -118,10 +108,6 @@ void Coordinator::tick(std::int64_t now_us) {
             continue;
         }
         if (!is_over) continue;
-        if (mutated("unreachable_dropped") && !open.agreed.empty()) {
-            commit(open);
-            continue;
-        }
         std::set<std::string> missing;
         std::string names;
         for (const auto& participant : open.transaction.participants) {
@@ -140,14 +126,6 @@ void Coordinator::commit(Open& open) {
     open.deadline_us = now_us_ + config_.commit_time_us;
     out_.handovers.push_back(message(MessageType::global_commit, open, config_.name));
     out_.messages.push_back(message(MessageType::global_commit, open, open.record_owner()));
-    plant_commit_before_durable(open);
-}
-
-void Coordinator::plant_commit_before_durable(const Open& open) {
-    if (!mutated("commit_before_durable")) return;
-    for (const auto& participant : open.transaction.participants) {
-        out_.messages.push_back(message(MessageType::global_commit, open, participant));
-    }
 }
 
 // Only this coordinator could commit the transaction, so the client gets the result at once. A lost
@@ -206,7 +184,6 @@ void Coordinator::complete(Open& open) {
 
 void Coordinator::finish_if_acknowledged(Opens::iterator found) {
     Open& open = found->second;
-    plant_finished_too_early(open);
     for (const auto& participant : open.transaction.participants) {
         if (open.must_acknowledge(participant) && !open.acknowledged.contains(participant)) return;
     }
@@ -214,12 +191,6 @@ void Coordinator::finish_if_acknowledged(Opens::iterator found) {
     finished.names = open.acknowledged;
     out_.messages.push_back(std::move(finished));
     open_.erase(found);
-}
-
-void Coordinator::plant_finished_too_early(Open& open) {
-    if (!mutated("finished_too_early") || open.acknowledged.size() < 2) return;
-    open.acknowledged.insert(open.transaction.participants.begin(),
-                             open.transaction.participants.end());
 }
 
 Coordinator::Output Coordinator::take_output() {

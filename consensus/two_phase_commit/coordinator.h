@@ -135,7 +135,6 @@ class Coordinator {
         Phase phase = Phase::voting;
         std::int64_t deadline_us = 0;  // of the phase; the last two have none
         std::set<std::string> agreed;  // the participants that voted to commit
-        std::uint32_t votes = 0;       // for the mutant vote_counted_by_message
         bool sends_again = false;      // the next tick sends the commit again
         std::set<std::string> acknowledged;
 
@@ -160,10 +159,6 @@ class Coordinator {
                const std::string& reason);
     void complete(Open& open);
     void finish_if_acknowledged(Opens::iterator open);
-
-    // Planted bugs (common/base/mutant.h)
-    void plant_commit_before_durable(const Open& open);
-    static void plant_finished_too_early(Open& open);
 
     CoordinatorConfig config_;
     Opens open_;  // by id

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/command.h"
 #include "services/backup/stored_log.h"
 #include "services/contract/limits.h"
@@ -17,7 +16,6 @@ std::string record_of_new_generation(Host& host, bool waits, std::int64_t backup
         std::clamp<std::int64_t>(backup_unix_s, 0, limits::max_opens_at_us / 1'000'000) * 1'000'000;
     auction::BeginGeneration begin{to_hex(host.random_bytes(limits::generation_digits / 2)), waits,
                                    backup_us};
-    if (mutated("restores_share_generation")) begin.id.assign(limits::generation_digits, '0');
     return auction::encode(begin, auction::Command::current_rules_version);
 }
 

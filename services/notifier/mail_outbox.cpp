@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "common/base/crypto.h"
-#include "common/base/mutant.h"
 #include "services/contract/account.h"
 #include "services/contract/limits.h"
 #include "services/notifier/notice_store.h"
@@ -207,8 +206,7 @@ void MailOutbox::update(const PendingMail& mail, const MailAttempt& attempt, std
     if (delay_us) delay_us = std::max(*delay_us, attempt.retry_after_us);
     const std::string& served = attempt.served.empty() ? mail.served : attempt.served;
     const bool waits = (delay_us || attempt.result == Result::failed) &&
-                       now_us < mail.since_us + limits::message_keep_us &&
-                       !mutated("mails_get_one_attempt");
+                       now_us < mail.since_us + limits::message_keep_us;
     const bool is_done = attempt.result == Result::sent || attempt.result == Result::skipped;
     if (!waits) webhooks_.mark_changed(transport_);
     std::vector<PendingMail::Item> items = mail.items;

@@ -4,9 +4,9 @@
 #include <cstdio>
 #include <stdexcept>
 
-#include "common/base/mutant.h"
 #include "consensus/raft/message.h"
 #include "tests/simulation/describe.h"
+#include "tests/simulation/planted_mutant.h"
 
 namespace gavel::simulation {
 

@@ -1,9 +1,9 @@
 #include "tests/simulation/state_machine.h"
 
-#include "common/base/mutant.h"
 #include "consensus/raft/message.h"
 #include "consensus/raft/raft_core.h"
 #include "consensus/raft/types.h"
+#include "tests/simulation/planted_mutant.h"
 
 namespace gavel::simulation {
 namespace {

@@ -47,11 +47,6 @@ foreach(file ${files})
   endif()
 endforeach()
 
-if(is_release)
-  set_property(TEST system_executable APPEND PROPERTY
-    ENVIRONMENT "GAVEL_BUILT_WITH_TESTS=$<TARGET_FILE:gavel>")
-endif()
-
 # The same answers with the log in PostgreSQL.
 set(postgres_cases_of_recovery DamagedSnapshot InvoiceNumbers)
 set(postgres_cases_of_trace OneProcess)

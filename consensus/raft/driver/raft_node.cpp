@@ -4,7 +4,6 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/crypto.h"
-#include "common/base/mutant.h"
 #include "common/base/text.h"
 #include "common/http/headers.h"
 #include "common/http/json_request.h"
@@ -183,10 +182,7 @@ void RaftNode::join(const std::vector<std::string>& asked_urls, const std::strin
         [this, is_member](const std::string& why) {
             const bool is_removed = why.find(removed_refusal) != std::string::npos;
             const bool is_copy = why.find(copy_refusal) != std::string::npos;
-            if (!is_member || is_alone() || is_removed || is_copy ||
-                mutated("refuses_new_leaders")) {
-                return fail(why);
-            }
+            if (!is_member || is_alone() || is_removed || is_copy) return fail(why);
             service_logger("raft")->warn("this node stays a member of its cluster, although {}",
                                          why);
         });
@@ -367,9 +363,7 @@ void RaftNode::promote_learners() {
     if (core.role() != Role::leader) return;
     std::vector<NodeId> caught_up;
     for (const auto& member : core.membership().members()) {
-        if (member.is_voter) continue;
-        if (core.has_caught_up(member.id)) caught_up.push_back(member.id);
-        if (caught_up.empty() && mutated("promotes_in_order")) return;
+        if (!member.is_voter && core.has_caught_up(member.id)) caught_up.push_back(member.id);
     }
     const std::size_t missing = core.membership().voters().size() % 2 == 0 ? 1 : 2;
     if (caught_up.size() < missing) return;
@@ -397,7 +391,6 @@ void RaftNode::hand_over_if_uncalled() {
         }
     }
     if (!successor || callers >= majority_of(core.membership().voters().size())) return;
-    if (mutated("uncalled_leader_stays")) return;
     if (driver_->transfer_leadership(successor->id).refusal != ProposeError::none) return;
     hands_over_again_us_ = scheduler_.now_us() + settings_.election_max_ms * 1000;
     service_logger("raft")->warn(
@@ -414,7 +407,6 @@ bool RaftNode::was_removed(NodeId id) const {
 
 // A node that runs when it is removed ends normally. Starting a removed node again is an error.
 void RaftNode::end_removed(const std::string& why) {
-    if (mutated("runs_on_removed")) return;
     if (last_leader_ == no_node) return fail(why);
     if (on_removed_) std::exchange(on_removed_, nullptr)(why);
 }
@@ -508,7 +500,7 @@ std::optional<HTTPError> RaftNode::refusal_of(const NodeIdentity& other) const {
     if (membership.empty()) return std::nullopt;  // this node has just joined
     if (member == nullptr) {
         // Only the leader is sure to know all members.
-        if (!other.cluster_id.empty() && owner() != id() && !mutated("refuses_new_leaders")) {
+        if (!other.cluster_id.empty() && owner() != id()) {
             if (may_be_new_leader(other.node_id)) return std::nullopt;
             return HTTPError(503, name + " is not in the log of this node yet");
         }

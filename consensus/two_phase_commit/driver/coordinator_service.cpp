@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "common/base/json.h"
-#include "common/base/mutant.h"
 #include "common/base/text.h"
 #include "common/base/utf8.h"
 #include "common/http/client/cluster_service_client.h"
@@ -213,8 +212,7 @@ void CoordinatorService::begin_transaction(const std::shared_ptr<Call>& call) {
     transaction.added = added_;
     call->ballot = nullptr;
     for (const auto& name : names_) {
-        const bool votes = absent_.count(name) == 0 || mutated("needs_every_participant");
-        if (votes) transaction.participants.push_back(name);
+        if (!absent_.contains(name)) transaction.participants.push_back(name);
     }
     calls_.emplace(transaction.id, call);
     message_logger("two_phase")

@@ -5,7 +5,6 @@
 #include <type_traits>
 #include <utility>
 
-#include "common/base/mutant.h"
 #include "common/logging/logging.h"
 #include "services/contract/limits.h"
 
@@ -166,7 +165,6 @@ Task<bool> AttachmentDisk::store_records(std::vector<Attachment> attachments) {
     auto add_records = [attachments](RecordStore& store) {
         std::vector<std::string_view> texts;
         for (const Attachment& one : attachments) texts.emplace_back(*one.bytes);
-        if (mutated("records_stay_in_memory")) return std::vector<RecordStore::Slot>(texts.size());
         return store.add(texts);
     };
     const auto slots = co_await run_on_disk(record_disk_, std::move(add_records));

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "common/base/json.h"
-#include "common/base/mutant.h"
 #include "services/auction/attachments/submit_task.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
@@ -232,10 +231,7 @@ bool People::add_to(Batch& batch, Waiting& waiting) {
     }
     const auto identities = identities_of(after);
     const auto is_touched = [&batch](const auto& one) { return batch.touched.contains(one); };
-    if (std::any_of(identities.begin(), identities.end(), is_touched) &&
-        !mutated("batches_ignore_addresses")) {
-        return false;
-    }
+    if (std::any_of(identities.begin(), identities.end(), is_touched)) return false;
     const bool has_new_address =
         !is_new && !change.is_older && text_member(after, "email") != text_member(before, "email");
     add_record(batch, change.account, after, has_new_address);

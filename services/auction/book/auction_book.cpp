@@ -4,7 +4,6 @@
 #include <cassert>
 #include <type_traits>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/billing/cards/card_payments.h"
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/billing/cards/saving.h"
@@ -243,7 +242,6 @@ std::optional<Outcome> AuctionBook::failed_condition(const Command& command) con
 }
 
 std::optional<Outcome> AuctionBook::first_outcome(const Command& command) const {
-    if (mutated("condition_before_key") && failed_condition(command)) return std::nullopt;
     if (auto known = transactions_.first_outcome(command)) return known;
     if (!KeyForms::are_several(command, accounts_)) return outcomes_.find(command, time_us_);
     return KeyForms(command, accounts_).first_outcome([this](const IdempotencyKey& key) {
@@ -252,7 +250,7 @@ std::optional<Outcome> AuctionBook::first_outcome(const Command& command) const 
 }
 
 std::vector<std::uint64_t> AuctionBook::batches_to_search(const Command& command) const {
-    if (!command.idempotency || mutated("keys_on_disk_are_new")) return {};
+    if (!command.idempotency) return {};
     auto batches = outcomes_.keys.batches_with(*command.idempotency, command.searched_batches);
     if (KeyForms::are_several(command, accounts_)) {
         const KeyForms forms(command, accounts_);
@@ -594,7 +592,6 @@ void AuctionBook::end_auction(Auction& auction, AuctionStatus status) {
     }
     Sale* const sale = auction.live() == nullptr ? nullptr : sales_.find_mutable(auction.sale_id());
     if (sale != nullptr && sale->on_block == auction.id) sale->on_block = 0;
-    if (mutated("wins_are_free")) count(auction, -1);
     add_event(status == AuctionStatus::ended ? Event::Type::ended : Event::Type::closed, auction);
     if (auction.place && was_scheduled) reorder(auction, auction.place->lot_number);
 }

@@ -2,7 +2,6 @@
 #include <utility>
 
 #include "common/base/json.h"
-#include "common/base/mutant.h"
 #include "common/logging/logging.h"
 #include "services/auction/attachments/submit_task.h"
 #include "services/auction/book/billing/cards/charges.h"
@@ -93,8 +92,7 @@ CardCourier::Work CardCourier::work_on_checkout(const std::string& key,
                        (sale == nullptr && checkout.purpose != Checkout::Purpose::saving);
     if (!is_outdated && checkout.purpose == Checkout::Purpose::bill) {
         const Party& buyer = sale->ledger.party(PartyId::of(start.party));
-        is_outdated = balance_of(*sale, buyer) != start.balance_units ||
-                      (buyer.has_pending_charge() && !mutated("charges_leave_pages_open"));
+        is_outdated = balance_of(*sale, buyer) != start.balance_units || buyer.has_pending_charge();
     }
     const std::string email =
         checkout.session.empty() ? email_of_buyer(start.party, book().accounts(), people_) : "";
@@ -159,7 +157,7 @@ CardCourier::Work CardCourier::work_on_charge(const std::string& key, const Chec
                (saved->key == charge.card && saved->state >= CardState::deleted) ||
                start.is_live != settings().is_live() || is_misplaced_test(sale)) {
         state.obstacle = charge_reason::no_card;
-    } else if (has_open_page(*sale, start.party) && !mutated("charges_leave_pages_open")) {
+    } else if (has_open_page(*sale, start.party)) {
         return {};
     } else if (charge.session.empty()) {
         const nlohmann::json person = people_.joined(account);

@@ -4,7 +4,6 @@
 #include <optional>
 
 #include "common/base/crypto.h"
-#include "common/base/mutant.h"
 #include "common/http/url.h"
 #include "services/auction/cards/restore/bill_metadata.h"
 #include "services/auction/cards/stripe_amounts.h"
@@ -253,8 +252,7 @@ json Stripe::create_refund(const std::string& payment, std::int64_t amount, cons
                                         {"amount", std::to_string(amount)},
                                         {"metadata[gavel_key]", key}}) +
                              bill_form(marks);
-    return calls_.send({"refunds.create", "POST", "/v1/refunds", true, form,
-                        mutated("refunds_lack_keys") ? "" : key});
+    return calls_.send({"refunds.create", "POST", "/v1/refunds", true, form, key});
 }
 
 void Stripe::add_refund_fact(const CardCase& refund, CardCase::Status status, std::string reason) {
@@ -300,7 +298,7 @@ void Stripe::follow(const CardCase& refund, const Currency& currency, Earlier ea
                     std::int64_t age_seconds) {
     const bool may_exist = earlier == Earlier::unknown;
     const bool is_repeated = refund.id.empty() && earlier != Earlier::none;
-    if (is_repeated && !mutated("refunds_lack_keys") && look_for(refund, may_exist)) return;
+    if (is_repeated && look_for(refund, may_exist)) return;
     const json object =
         refund.id.empty()
             ? create_refund(refund.payment, StripeAmounts(currency).amount_of(refund.units),

@@ -5,7 +5,6 @@
 #include <exception>
 #include <utility>
 
-#include "common/base/mutant.h"
 #include "common/logging/logging.h"
 #include "services/auction/book/decisions/outages.h"
 #include "services/auction/book/decisions/restores.h"
@@ -176,8 +175,7 @@ void AuctionHouse::submit(Command command, Done done) {
     command.key_secret.clear();
     if (needs_key) command.key_secret = host_.random_bytes(limits::seed_bytes);
     const std::int64_t now_us = scheduler().now_us();
-    command.time_us =
-        mutated("stamps_by_wall_clock") ? host_.wall_clock_us() : clock_.to_log_us(now_us);
+    command.time_us = clock_.to_log_us(now_us);
     if (!owns_log_) {
         done(refusal_of(log_->append_error()), nullptr);
         return;
@@ -329,7 +327,6 @@ void AuctionHouse::search_and_submit(Command command, const Done& done) {
 
 void AuctionHouse::watch_deadlines() {
     if (pending_.empty() || deadline_timer_ != TimerId()) return;
-    if (mutated("waits_for_lost_entry")) return;
     deadline_timer_ = scheduler().call_at(pending_.front().deadline_us, [this] {
         deadline_timer_ = {};
         refuse_pending_while(SubmitError::lost,
@@ -405,9 +402,8 @@ void AuctionHouse::apply_entry(const LogEntry& entry) {
     applied_epoch_ = entry.epoch;
     // Epochs never decrease along the log, so a command that was appended in an earlier epoch and
     // is not applied yet never will be.
-    refuse_pending_while(SubmitError::no_leader, [&entry](const Pending& pending) {
-        return pending.epoch < entry.epoch && !mutated("waits_for_lost_entry");
-    });
+    refuse_pending_while(SubmitError::no_leader,
+                         [&entry](const Pending& pending) { return pending.epoch < entry.epoch; });
     std::unique_ptr<Submission> own;
     if (!pending_.empty() && pending_.front().index == entry.index &&
         pending_.front().epoch == entry.epoch) {

@@ -4,7 +4,6 @@
 #include <cmath>
 #include <cstdlib>
 
-#include "common/base/mutant.h"
 #include "common/logging/logging.h"
 #include "services/auction/book/decisions/clock.h"
 
@@ -104,8 +103,7 @@ std::optional<SetClockOffset> ClockWatch::correction_for(std::int64_t offset_us)
         passes_back || (last && std::abs(offset_us - last->from_offset_us) < same_offset_us);
     SetClockOffset correction{returns ? last->from_offset_us : offset_us, clock.started_us()};
     const std::int64_t step_us = correction.offset_us - recorded_us;
-    if ((returns && is_recent) || mutated("steps_end_lots") ||
-        !hastens_announced_times(book, correction, clock.now_us())) {
+    if ((returns && is_recent) || !hastens_announced_times(book, correction, clock.now_us())) {
         return correction;
     }
     // In a dispute, a second clock has shown the later time before.

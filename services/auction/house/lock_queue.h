@@ -9,7 +9,6 @@
 #include <string>
 #include <utility>
 
-#include "common/base/mutant.h"
 #include "common/runtime/scheduler.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/command.h"
@@ -46,14 +45,11 @@ class LockQueue {
     void keep(Command command, Done done) {
         if (count_ >= limits::max_waiting_for_locks) return done(SubmitError::locked, nullptr);
         ++count_;
-        if (mutated("lock_forgets_condition")) command.unchanged_since.reset();
         const std::string* const lock = book_.lock_on(command);
         // The group "" has the commands that nothing locks any more, until resubmit_unlocked().
         const std::string transaction = lock != nullptr ? *lock : "";
         Group& group = groups_[transaction];
-        const std::int64_t wait_ms =
-            mutated("locks_are_waited_out") ? 3'600'000 : limits::lock_wait_ms;
-        const std::int64_t give_up_us = scheduler_.now_us() + wait_ms * 1'000;
+        const std::int64_t give_up_us = scheduler_.now_us() + limits::lock_wait_ms * 1'000;
         group.commands.push_back({std::move(command), std::move(done), give_up_us});
         if (group.commands.size() == 1) set_timer(transaction, group);
     }

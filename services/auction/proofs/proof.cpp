@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "common/base/json_writer.h"
-#include "common/base/mutant.h"
 #include "services/auction/book/rules_engine.h"
 
 namespace gavel::auction {
@@ -12,9 +11,7 @@ namespace {
 
 // Nothing if the auction's secrets stay closed: until it is over, and for ever if it was cancelled.
 std::optional<ReachedAmounts> reached_amounts(const Auction& auction) {
-    const bool is_decided =
-        (is_over(auction.status) && auction.status != AuctionStatus::cancelled) ||
-        (mutated("hammers_open_secrets") && auction.live() != nullptr);
+    const bool is_decided = is_over(auction.status) && auction.status != AuctionStatus::cancelled;
     if (auction.rule_state == nullptr || !is_decided) return std::nullopt;
     return ReachedAmounts(auction);
 }

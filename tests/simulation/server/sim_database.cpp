@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/mutant.h"
+#include "tests/simulation/planted_mutant.h"
 
 namespace gavel::table_log {
 namespace {

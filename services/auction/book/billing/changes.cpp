@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/command.h"
 #include "services/auction/book/rules_engine.h"
@@ -68,7 +67,7 @@ void note_lot(Ledger& ledger, const Auction& auction, const AccountTable& accoun
         const bool is_dated = rules_version >= Command::rules_with_one_allocation;
         now.awarded_us = is_dated && lot.ended_us != 0 ? now_us : 0;
     }
-    if (!lot.buyer.is_nobody() && !mutated("invoices_keep_lost_lots")) {
+    if (!lot.buyer.is_nobody()) {
         ledger.change(ledger.party(lot.buyer).bidder, index).bought.erase(auction.id);
     }
     if (!result.winner.empty()) ledger.change(result.winner, index).bought.insert(auction.id);

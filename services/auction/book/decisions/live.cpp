@@ -1,7 +1,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/refusals.h"
@@ -30,8 +29,7 @@ std::optional<OutcomeCode> refusal_by_lot(const Auction& auction, const ActLive&
                                           const Command& command) {
     const LiveMove& move = act.move;
     if (auction.live() == nullptr) return OutcomeCode::not_live;
-    if (move.act != LiveAct::open && act.sequence != auction.live()->sequence &&
-        !mutated("stale_acts_count")) {
+    if (move.act != LiveAct::open && act.sequence != auction.live()->sequence) {
         return OutcomeCode::stale;
     }
     if (move.act == LiveAct::pass_out && is_over(auction.status)) {
@@ -62,8 +60,7 @@ std::optional<OutcomeCode> refusal_by_block(const AuctionBook& book, const Aucti
     const bool is_parked = auction.live()->now.stage == LiveStage::upcoming;
     if (act != LiveAct::open && (act != LiveAct::undo || is_parked)) return std::nullopt;
     const Auction* const other = sale->on_block == auction.id ? nullptr : book.find(sale->on_block);
-    if (other != nullptr && refusal_to_close(*other) == OutcomeCode::on_block &&
-        !mutated("blocks_hold_two_lots")) {
+    if (other != nullptr && refusal_to_close(*other) == OutcomeCode::on_block) {
         return OutcomeCode::block_taken;
     }
     const bool must_wait = act == LiveAct::open && lock_on_sale(book, *sale) != nullptr;

@@ -4,7 +4,6 @@
 #include <map>
 #include <utility>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/decisions/restores.h"
 
 namespace gavel::auction {
@@ -53,7 +52,7 @@ std::int64_t needed_move_us(const Auction& lot, std::int64_t since_us, std::int6
 std::map<AuctionId, std::int64_t> needed_moves(const AuctionBook& book, const GiveTimeBack& outage,
                                                std::int64_t now_us) {
     std::map<AuctionId, std::int64_t> moves;
-    if (waits_for_operator(book) || mutated("outages_end_lots")) return moves;
+    if (waits_for_operator(book)) return moves;
     for (const auto& lot : book.auctions()) {
         const std::int64_t since_us =
             needs_gateway(*lot) ? outage.gateway_since_us : outage.direct_since_us;

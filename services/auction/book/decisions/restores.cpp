@@ -4,7 +4,6 @@
 #include <type_traits>
 #include <variant>
 
-#include "common/base/mutant.h"
 #include "common/base/text.h"
 #include "services/auction/book/billing/cards/card_payments.h"
 #include "services/auction/book/decisions/transactions.h"
@@ -72,7 +71,7 @@ bool must_wait_for_restore(const AuctionBook& book, const Command& command) {
 }
 
 bool is_held_by_restore(const AuctionBook& book, AuctionId id) {
-    if (!book.last_restore().is_waiting || mutated("waiting_lots_end")) return false;
+    if (!book.last_restore().is_waiting) return false;
     if (const Auction* const lot = book.find(id)) {
         return book.effective_status(*lot) != AuctionStatus::scheduled;
     }

@@ -5,7 +5,6 @@
 #include <variant>
 #include <vector>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/billing/cards/assignment.h"
 #include "services/auction/book/billing/gift_receipts/gift_receipts.h"
@@ -257,10 +256,8 @@ Outcome AuctionBook::decide(Auction& auction, const AnswerLotOffer& answer,
             return refused;
         }
     }
-    const auto given = answer.accepts ? LotOffer::Answer::accepted : LotOffer::Answer::declined;
-    if (mutated("winners_keep_debts")) offer->answer = given;
     const Change change(*this, auction);
-    offer->answer = given;
+    offer->answer = answer.accepts ? LotOffer::Answer::accepted : LotOffer::Answer::declined;
     add_event(Event::Type::settled, auction);
     events_.back().has_new_winner =
         answer.accepts && command.rules_version >= Command::rules_with_people;

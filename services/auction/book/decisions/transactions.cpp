@@ -6,7 +6,6 @@
 #include <variant>
 
 #include "common/base/json.h"
-#include "common/base/mutant.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/refusals.h"
 #include "services/auction/book/live_engine.h"
@@ -30,7 +29,6 @@ std::set<std::string> added_participants(const AuctionBook& book) {
 
 bool lacks_votes(const AuctionBook& book, const Command& command) {
     if (!voted_kind(command.action) || command.rules_version < Command::rules_of_0_8) return false;
-    if (mutated("edits_need_no_vote") && command.action.is<EditAuction>()) return false;
     return std::ranges::any_of(added_participants(book), [&command](const std::string& name) {
         return !command.ballot || std::ranges::count(command.ballot->participants, name) == 0;
     });
@@ -51,10 +49,10 @@ const char* obstacle_to_commit(const AuctionBook& book, const Command& command) 
     // The first commit of a forgotten transaction may have taken effect.
     const bool may_be_forgotten = ballot.began_us <= book.transactions().forgotten_us() &&
                                   book.transactions().find(ballot.transaction) == nullptr;
-    const bool is_late = book.time_us() > ballot.deadline_us && !mutated("commit_after_deadline");
+    const bool is_late = book.time_us() > ballot.deadline_us;
     if (is_late || may_be_forgotten) return undecided_reason;
     const Auction* const lot = book.find(ballot.lot);
-    if (lot != nullptr && edit_count(*lot) != ballot.edits && !mutated("commit_after_edit")) {
+    if (lot != nullptr && edit_count(*lot) != ballot.edits) {
         return "the lot was edited after the vote";
     }
     return lacks_votes(book, command) ? "a participant was added after the vote" : "";
@@ -92,8 +90,7 @@ void AuctionBook::record_decision(const Command& command, const Applied& applied
                       outcome.bid_count};
     const bool is_replay = outcome.index != last_index_;
     const bool changes_nothing = ballot.kind == Ballot::Kind::close && applied.events.empty();
-    if (outcome.code == OutcomeCode::accepted && !changes_nothing &&
-        (!is_replay || mutated("replay_is_commit"))) {
+    if (outcome.code == OutcomeCode::accepted && !changes_nothing && !is_replay) {
         return transactions_.record_commit(ballot, own, time_us_);
     }
     AbortTransaction abort{ballot.transaction, "", "", ballot.participants, ballot};

@@ -2,7 +2,6 @@
 
 #include <cstdint>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/command.h"
 #include "services/auction/book/format/card_fields.h"
 #include "services/auction/book/format/codec.h"
@@ -85,9 +84,6 @@ void fields(Is<LotImage> auto& image, auto& codec) {
 
 void fields(Is<LotDetails> auto& details, auto& codec) {
     codec(details.category, details.images);
-    if (mutated("records_lack_donors"))
-        return codec.numbered(field<1, 17>(details.estimate_low),
-                              field<2, 17>(details.estimate_high));
     codec.numbered(field<1, 17>(details.estimate_low),   //
                    field<2, 17>(details.estimate_high),  //
                    field<3, 17>(details.donor),          //

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/tables/account_table.h"
 
 namespace gavel::auction {
@@ -82,9 +81,7 @@ std::optional<std::int64_t> left_of_limit(const Sale* sale, const AccountTable& 
                                           AccountNumber number, std::int64_t other_units) {
     const Account* const account = accounts.find(number);
     if (account == nullptr) return any_amount;
-    if (account->state != AccountState::active && !mutated("suspensions_come_late")) {
-        return std::nullopt;
-    }
+    if (account->state != AccountState::active) return std::nullopt;
     return limit_in(sale, accounts, number) - other_units;
 }
 

@@ -82,6 +82,15 @@ void check_invariants(const AuctionBook& book, const Applied& applied) {
 
 }  // namespace
 
+// A weak symbol, so that tests can link their own definition.
+[[gnu::weak]] bool checks_book_invariants() {
+#ifdef GAVEL_RAFT_CHECKS
+    return true;
+#else
+    return false;
+#endif
+}
+
 Applied take_checked_effect(const AuctionBook& book, const Command& command,
                             const std::function<Applied()>& take_effect) {
     const std::vector<Sale> copies = sales_to_compare(book, command.action);

@@ -13,6 +13,10 @@ struct Command;
 struct Party;
 struct Sale;
 
+// True if the book checks its invariants after each command: in the builds with sanitizers, and in
+// the simulators and unit tests, which have their own definition of this function.
+bool checks_book_invariants();
+
 // Runs `take_effect`, and checks the sales that the command may have changed. A large one is
 // checked less often, so that the time stays in proportion to the number of commands.
 Applied take_checked_effect(const AuctionBook& book, const Command& command,

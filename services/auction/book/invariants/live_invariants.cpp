@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/live_engine.h"
 #include "services/auction/book/rules_engine.h"
@@ -83,9 +82,7 @@ void check_live_lots(const AuctionBook& book, const Sale& sale) {
         if (is_over(auction->status)) continue;
         ++unfinished;
         has_current_lot |= lot.id == sale.on_block && state.stage != LiveStage::upcoming;
-        // The planted bug is exempt here, because the simulator must find it with its own check.
-        assert(state.stage != LiveStage::on_block || lot.id == sale.on_block ||
-               mutated("blocks_hold_two_lots"));
+        assert(state.stage != LiveStage::on_block || lot.id == sale.on_block);
     }
     assert(has_current_lot);
     assert(unfinished == book.sales().live_lots(sale.id));

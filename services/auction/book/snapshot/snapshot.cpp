@@ -2,7 +2,6 @@
 #include <set>
 #include <utility>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/format/encoding.h"
 #include "services/auction/book/format/guest_fields.h"
@@ -459,7 +458,6 @@ AuctionBook AuctionBook::deserialize(std::string_view bytes) {
         const std::uint64_t last = book.auctions().empty() ? 0 : book.auctions().back()->number;
         in.require(auction->number == 0 || auction->number > last,
                    "the auctions are not in order of creation");
-        if (mutated("snapshots_lack_images")) auction->details = {};
         book.insert(std::move(auction));
     }
     book.outcomes_.older_keys.read(in);

@@ -1,4 +1,3 @@
-#include "common/base/mutant.h"
 #include "services/auction/book/format/encoding.h"
 #include "services/auction/book/format/setup_fields.h"
 #include "services/auction/book/snapshot/card_table_fields.h"
@@ -63,7 +62,7 @@ void AccountTable::read(Decoder& in) {
         const bool is_valid =
             find(credential.account) != nullptr && !credentials_.contains(id_of(credential.sha256));
         in.require(is_valid, "a credential occurs twice or has no account");
-        if (!mutated("snapshots_lack_credentials")) add(credential);
+        add(credential);
     }
     if (in.version < Layout::with_archive) return;
     in(archived_costs_);

@@ -8,7 +8,6 @@
 #include <set>
 #include <utility>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/sums/gift_dates.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/reductions.h"
@@ -103,7 +102,6 @@ std::vector<GiftPortion> portions_of(const Party& buyer, const Gifts& dated,
                 ? !is_paid_anew(buyer, buyer.receipts[*portion.due.named_as], line)
                 : portion.state != GiftPortion::State::fresh;
         if (keeps_date) line.time_us = portion.find(line)->time_us;
-        if (mutated("corrections_redate_gifts")) line.time_us = buyer.payments.back().time_us;
         portion.due.gifts.lines.push_back(std::move(line));
     }
     std::erase_if(portions, [](const GiftPortion& one) {
@@ -225,9 +223,7 @@ std::vector<DueReceipt> due_receipts(const Sale& sale, const Party& buyer, std::
     std::vector<DueReceipt> due;
     for (GiftPortion& portion : portions) {
         const bool is_in_force = portion.state == GiftPortion::State::in_force;
-        if (is_in_force && (portion.is_unchanged() || mutated("receipts_are_never_corrected"))) {
-            continue;
-        }
+        if (is_in_force && portion.is_unchanged()) continue;
         // When the buyer has the maximum number of receipts, they can still be withdrawn.
         if (portion.due.gifts.gift() == 0 ||
             buyer.receipts.size() + due.size() >= limits::max_documents) {

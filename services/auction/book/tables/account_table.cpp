@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cassert>
 
-#include "common/base/mutant.h"
 #include "common/base/text.h"
 #include "services/contract/limits.h"
 
@@ -325,7 +324,7 @@ AccountNumber AccountTable::add_account(const AccountRights& rights) {
 
 void AccountTable::forget_person(AccountNumber number) {
     Account& account = accounts_[number];
-    if (account.invoiced_version == 0 && !mutated("deleted_keep_records")) account.record = {};
+    if (account.invoiced_version == 0) account.record = {};
     paddles_.choose(number, "");
 }
 

@@ -4,7 +4,6 @@
 #include <cassert>
 
 #include "common/base/bytes.h"
-#include "common/base/mutant.h"
 #include "services/contract/limits.h"
 
 namespace gavel::auction {
@@ -26,7 +25,6 @@ std::uint64_t fingerprint_under(std::uint8_t rules_version, const Command& prepa
 std::int64_t deadline_of(const Command& prepare, std::int64_t now_us) {
     constexpr std::int64_t older_vote_time_us = 60'000'000;
     const auto& [id, action, vote_time_us, participants, began_us] = prepare_in(prepare);
-    if (mutated("late_commit_succeeds")) return now_us + vote_time_us / 100;
     return began_us != 0 ? began_us + older_vote_time_us : now_us + vote_time_us;
 }
 
@@ -50,15 +48,6 @@ std::string key_of(const Command& command) {
 Outcome contradiction(const Outcome& earlier) {
     return {
         .index = earlier.index, .code = OutcomeCode::contradicts, .auction_id = earlier.auction_id};
-}
-
-// The mutant late_commit_succeeds: the commit of an aborted close seems to succeed.
-void plant_late_commit(const TransactionTable::Entry& entry, Outcome& outcome) {
-    const bool is_aborted_close =
-        entry.state == TransactionTable::State::aborted && !entry.details.creates;
-    if (!mutated("late_commit_succeeds") || !is_aborted_close) return;
-    outcome = entry.decided;
-    outcome.code = OutcomeCode::accepted;
 }
 
 }  // namespace
@@ -118,9 +107,7 @@ std::optional<Outcome> TransactionTable::first_decision(const std::string& trans
                                                         State state) const {
     const Entry* entry = find(transaction);
     if (entry == nullptr || entry->state == State::prepared) return std::nullopt;
-    Outcome outcome = entry->state == state ? entry->decided : contradiction(entry->decided);
-    if (state == State::committed) plant_late_commit(*entry, outcome);
-    return outcome;
+    return entry->state == state ? entry->decided : contradiction(entry->decided);
 }
 
 bool TransactionTable::full() const {
@@ -138,7 +125,7 @@ const std::string* TransactionTable::locks(AuctionId id) const {
 }
 
 const std::string* TransactionTable::holds_key_of(const Command& command) const {
-    if (keys_.empty() || mutated("key_is_free_until_commit")) return nullptr;
+    if (keys_.empty()) return nullptr;
     const auto found = keys_.find(key_of(command));
     return found == keys_.end() ? nullptr : &found->second;
 }
@@ -155,14 +142,13 @@ bool TransactionTable::has_begun_with_key_of(const Ballot& ballot) const {
 }
 
 std::optional<std::int64_t> TransactionTable::next_deadline_us() const {
-    if (deadlines_.empty() || mutated("lock_outlives_deadline")) return std::nullopt;
+    if (deadlines_.empty()) return std::nullopt;
     return deadlines_.begin()->first;
 }
 
 std::vector<std::string> TransactionTable::overdue(std::int64_t now_us,
                                                    std::size_t max_count) const {
     std::vector<std::string> transactions;
-    if (mutated("lock_outlives_deadline")) return transactions;
     for (const auto& [deadline_us, transaction] : deadlines_) {
         if (deadline_us > now_us || transactions.size() == max_count) break;
         transactions.push_back(transaction);
@@ -186,7 +172,6 @@ std::vector<TransactionTable::Listed> TransactionTable::unfinished(std::size_t m
     for (const auto index : unfinished_) {
         if (list.size() == max_count) break;
         const std::string& transaction = listed_.at(index);
-        if (mutated("abort_is_sent_once") && find(transaction)->state == State::aborted) continue;
         list.emplace_back(transaction, find(transaction));
     }
     return list;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/billing/cards/refund_source.h"
 #include "services/auction/book/billing/cards/saving.h"
@@ -89,10 +88,6 @@ void take_payment(Sale* sale, const Checkout& checkout, const CardFact& fact,
         return;
     }
     const std::string payer = payer_of(*sale, checkout.start.party, context.accounts);
-    if (mutated("late_cards_are_dropped") &&
-        fact.units > balance_of(*sale, sale->ledger.party(PartyId::of(payer)))) {
-        return;
-    }
     const RecordPayment payment = by_card(*sale, payer, fact.units, fact.payment);
     if (is_dated && outcome_if_repeated(payment, context) == OutcomeCode::provider_id_taken) {
         // The desk has already recorded this id with another amount or buyer. Open a case with a

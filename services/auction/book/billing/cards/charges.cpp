@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/billing/cards/saving.h"
 #include "services/auction/book/billing/invoices/refunds.h"
 #include "services/auction/book/billing/issuing.h"
@@ -92,9 +91,7 @@ std::string obstacle_to_charge(const Sale& sale, const AccountTable& accounts,
                                bool is_live, std::uint8_t rules_version) {
     const Party& buyer = sale.ledger.party({wanted.account});
     const SavedCard* const card = accounts.cards().find(wanted.account);
-    if (has_undecided_charge(sale, accounts, wanted.account) && !mutated("charges_overlap")) {
-        return charge_reason::charge_pending;
-    }
+    if (has_undecided_charge(sale, accounts, wanted.account)) return charge_reason::charge_pending;
     if (delivery_state(sale, buyer) == DeliveryState::needs_postage) {
         return charge_reason::postage_pending;
     }
@@ -121,8 +118,7 @@ std::string obstacle_to_charge(const Sale& sale, const AccountTable& accounts,
                                limits::max_charges_of_guest)) {
         return charge_reason::too_many_charges;
     }
-    const Units earlier = mutated("consents_forget_charges") ? 0 : charged_units(buyer);
-    return earlier + wanted.units > agreed ? charge_reason::above_consent : "";
+    return charged_units(buyer) + wanted.units > agreed ? charge_reason::above_consent : "";
 }
 
 bool has_lines_of_desk(const Party& buyer) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/sums/due_receipts.h"
 #include "services/auction/book/sums/gifts.h"
@@ -70,8 +69,7 @@ std::uint64_t act_just_undone(const Party& buyer, const BillingContext& context)
 // for it, unless the account is deleted and will never have one.
 void issue_due_receipts(Sale& sale, Party& buyer, std::int64_t donated_us,
                         std::vector<InvoiceMessage>& messages, const BillingContext& context) {
-    if (!buyer.has_separate_receipts ||
-        (buyer.receipts.size() > 1 && mutated("corrections_join_givers"))) {
+    if (!buyer.has_separate_receipts) {
         if (auto due = joint_receipt(sale, buyer, donated_us)) {
             messages.push_back(issue_receipt(sale, buyer, std::move(*due), context));
         }
@@ -96,7 +94,7 @@ bool must_hold_receipts(const Sale& sale, const Party& buyer, bool were_held,
     const bool lacks_numbers =
         context.restore.awaits_numbers && (were_held || context.records_found_money());
     if (sale.details.is_rehearsal || !(context.restore.is_waiting || lacks_numbers)) return false;
-    return !mutated("receipts_ignore_restores") && !due_receipts(sale, buyer, 0).empty();
+    return !due_receipts(sale, buyer, 0).empty();
 }
 
 // If the account has no current name, the new receipts keep the old addressees.

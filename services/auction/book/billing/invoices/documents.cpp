@@ -5,7 +5,6 @@
 #include <set>
 #include <utility>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/billing/gift_receipts/gift_receipts.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/guests/in_sale.h"
@@ -106,8 +105,6 @@ OutcomeCode issue_to(Sale& sale, Party& party, const IssueInvoices& issue,
                          not_issued(position_of(sale, party, side), party, side));
     }
     if (due.back().second.lines.empty()) due.pop_back();
-    if (mutated("empty_invoices_take_numbers") && due.empty())
-        context.billing.take_number(sale, side);
     if (documents.size() + due.size() > limits::max_documents) return OutcomeCode::invoice_full;
     for (auto& [purpose, charges] : due) {
         Document next;

@@ -5,7 +5,6 @@
 #include <set>
 #include <utility>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/billing/invoices/documents.h"
 #include "services/auction/book/billing/invoices/lines.h"
@@ -73,8 +72,7 @@ std::optional<OutcomeCode> refusal_of_payment(const Sale& sale, const RecordPaym
         (payment.is_payout ? proceeds_of(sale, known).total() : position_of(sale, known).total()) +
         payment.donation_units - paid;
     const bool has_moved = !payment.provider_id.empty();
-    if (payment.units > 0 && !payment.is_payout && !has_moved && known.has_pending_charge() &&
-        !mutated("cash_ignores_charges")) {
+    if (payment.units > 0 && !payment.is_payout && !has_moved && known.has_pending_charge()) {
         return OutcomeCode::charge_pending;
     }
     const bool may_exceed = payment.is_advance || payment.is_credit || has_moved ||
@@ -259,7 +257,6 @@ Payment& enter_payment(Sale& sale, const RecordPayment& payment, const BillingCo
     Party& party = sale.ledger.change(payment.party, context.index);
     const bool was_open = balance_of(sale, party) > 0;
     Discounts discounts = discounts_for_payment(sale, party, payment);
-    if (mutated("payments_replace_earlier")) party.payments.clear();
     // Payments are ordered by time, so one that is reported late is inserted before the later ones.
     const auto later =
         std::find_if(party.payments.begin(), party.payments.end(),

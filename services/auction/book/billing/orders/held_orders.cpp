@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/billing/marking.h"
 #include "services/auction/book/billing/orders/confirmations.h"
 #include "services/auction/book/billing/orders/standing_orders.h"
@@ -54,9 +53,8 @@ bool can_revive(const Sale& sale, const std::vector<Order>& orders) {
                                    : details.price * order.quantity == order.amount;
     };
     if (!std::ranges::all_of(orders, has_same_price)) return false;
-    return mutated("late_orders_are_oversold") ||
-           (!refusal_of_units(sale, orders, false) &&
-            sale.has_room_for(seats_of_orders(sale, orders), account_named(orders.front().bidder)));
+    return !refusal_of_units(sale, orders, false) &&
+           sale.has_room_for(seats_of_orders(sale, orders), account_named(orders.front().bidder));
 }
 
 }  // namespace

@@ -4,7 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/billing/orders/confirmations.h"
 #include "services/auction/book/billing/orders/held_orders.h"
 #include "services/auction/book/billing/orders/standing_orders.h"
@@ -111,9 +110,7 @@ std::optional<OutcomeCode> refusal_of_further_seats(const Sale& sale, const Plac
     }
     if (is_plain_ticket_order(sale, wanted, of_buyer)) return std::nullopt;
     const bool has_room = sale.has_room_for(seats, account_named(orders.front().bidder));
-    if (!wanted.exceeds_capacity && !has_room && !mutated("halls_are_oversold")) {
-        return OutcomeCode::over_capacity;
-    }
+    if (!wanted.exceeds_capacity && !has_room) return OutcomeCode::over_capacity;
     if (has_too_many_unpaid_seats(sale, orders, context.accounts, context.cards)) {
         return OutcomeCode::too_many_seats;
     }

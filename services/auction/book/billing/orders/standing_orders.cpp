@@ -4,7 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/guests/arrivals.h"
@@ -76,9 +75,7 @@ std::optional<OutcomeCode> refusal_by_item(const Ledger& ledger, const Item& ite
         }
     }
     const ItemDetails& details = item.details;
-    if (details.stock && order.quantity > item.units_left() && !mutated("stocks_are_oversold")) {
-        return OutcomeCode::sold_out;
-    }
+    if (details.stock && order.quantity > item.units_left()) return OutcomeCode::sold_out;
     if (details.max_per_buyer != 0 && own_units > details.max_per_buyer) {
         return OutcomeCode::over_max_per_buyer;
     }
