@@ -131,7 +131,7 @@ std::string number_text(const Site& site, const json& lot) {
 }
 
 // ---- Prices -------------------------------------------------------------------------------------
-// These functions follow static/views/auction/auction_facts.js. The browser tests of the public
+// These functions follow static/views/common/lots/auction_facts.js. The browser tests of the public
 // pages compare both for each kind of lot.
 
 const json& object_in(const json& object, const char* name) {

@@ -26,9 +26,10 @@ Allowed includes:
     other tests       everything
 
 A folder of services/auction includes no later one of AUCTION_LAYERS, and the rules and the book
-include nothing of HTTP. A folder of the dashboard's views imports no later one of the table in
-frontend/README.md. A part of the book includes no higher one of the table in its README.md, which
-also lists the exceptions. A part of the gateway includes no later one of GATEWAY_LAYERS.
+include nothing of HTTP. A room of the dashboard's views imports only from itself and from common/,
+and its folders form no cycle. A part of the book includes no higher one of the table in its
+README.md, which also lists the exceptions. A part of the gateway includes no later one of
+GATEWAY_LAYERS.
 
 The folders of BACKUP_JOBS need the settings, and the settings need a node and the rest of
 services/backup. So a service includes them only from services/setup, from services/runner, or from
@@ -42,6 +43,7 @@ of the words in DRIVER_WORDS. Some libraries are used in one place only: see LIB
 
 from __future__ import annotations
 
+import graphlib
 import posixpath
 import re
 import subprocess
@@ -310,28 +312,46 @@ def book_order(parts: list[str], exceptions: list[tuple[str, str]]) -> Rule:
     return rule
 
 
-def view_folders(readme: str) -> list[str]:
-    """The folders of the dashboard's views, lowest first, from the text of frontend/README.md."""
+def listed_views(readme: str) -> list[str]:
+    """The folders of the dashboard's views, from the text of frontend/README.md."""
     table = readme.partition("| folder of `views` |")[2].partition("\n\n")[0]
-    return re.findall(r"^\| `(\w+)` \|", table, re.MULTILINE)
+    return re.findall(r"^\| `([\w/]+)` \|", table, re.MULTILINE)
 
 
-def view_order(folders: list[str]) -> Rule:
-    """Imports of types in JSDoc count, too."""
-    def rule(path: str, text: str) -> Iterator[Offence]:
-        folder = posixpath.dirname(path)
-        if not folder.startswith(VIEWS):
-            return
-        own = folder.removeprefix(VIEWS)
-        if own not in folders:
-            yield Offence(path, 1, f"frontend/README.md does not list the folder {own}")
-            return
-        allowed = [VIEWS + name for name in folders[:folders.index(own) + 1]]
-        for found in re.finditer(r"""(?:from |import ?\(?)['"](\.[^'"]+)['"]""", text):
-            target = posixpath.normpath(posixpath.join(folder, found.group(1)))
-            if target.startswith(VIEWS) and posixpath.dirname(target) not in allowed:
-                yield Offence(path, line_of(text, found.start()), f"{target} is above {own}")
-    return rule
+def view_folder(path: str) -> str:
+    """Such as "guest/lots". It is empty for the modules on top of the rooms."""
+    return posixpath.dirname(path.removeprefix(VIEWS))
+
+
+def view_imports(path: str, text: str) -> Iterator[tuple[int, str]]:
+    """Line and path of each view that a view imports. Imports of types in JSDoc count, too."""
+    if not path.startswith(VIEWS):
+        return
+    for found in re.finditer(r"""(?:from |import ?\(?)['"](\.[^'"]+)['"]""", text):
+        target = posixpath.normpath(posixpath.join(posixpath.dirname(path), found.group(1)))
+        if target.startswith(VIEWS):
+            yield line_of(text, found.start()), target
+
+
+def view_rooms(path: str, text: str) -> Iterator[Offence]:
+    """Every visitor loads the modules on top of the rooms, so they count as a guest's."""
+    room = view_folder(path).partition("/")[0] or "guest"
+    for line, target in view_imports(path, text):
+        if not target.startswith((f"{VIEWS}{room}/", f"{VIEWS}common/")):
+            yield Offence(path, line, f"a module of {room}/ must not import {target}")
+
+
+def cycle_of_views(files: list[tuple[str, str]]) -> list[str]:
+    """Folders of views that import each other in a cycle, or none."""
+    order: graphlib.TopologicalSorter[str] = graphlib.TopologicalSorter()
+    for path, text in files:
+        imported = {view_folder(target) for _, target in view_imports(path, text)}
+        order.add(view_folder(path), *imported - {view_folder(path)})
+    try:
+        order.prepare()
+    except graphlib.CycleError as error:
+        return sorted(set(error.args[1]))
+    return []
 
 
 def library_homes(path: str, text: str) -> Iterator[Offence]:
@@ -537,8 +557,15 @@ class TheTree(unittest.TestCase):
         self.assertCountEqual(parts, set(map(part_of_book, sources)))
         self.report([f"there is no {file}" for file, _ in exceptions if file not in sources])
 
-    def test_no_folder_of_views_imports_a_higher_one(self) -> None:
-        self.obeys(view_order(view_folders(dict(self.files)["frontend/README.md"])))
+    def test_a_room_of_views_imports_only_from_itself_and_from_common(self) -> None:
+        self.obeys(view_rooms)
+
+    def test_the_folders_of_views_form_no_cycle(self) -> None:
+        self.assertEqual(cycle_of_views(self.files), [])
+
+    def test_the_readme_lists_the_folders_of_views(self) -> None:
+        folders = {view_folder(path) for path, _ in self.files if path.startswith(VIEWS)}
+        self.assertCountEqual(listed_views(dict(self.files)["frontend/README.md"]), folders - {""})
 
     def test_libraries_stay_in_their_homes(self) -> None:
         self.obeys(library_homes)
@@ -694,23 +721,30 @@ class TheRules(unittest.TestCase):
                 self.assertEqual(self.lines(include_law, path, f"\n#include {name}\n"), expected)
                 self.assertEqual(self.lines(include_law, path, f"// #include {name}\n"), [])
 
-    def test_view_order(self) -> None:
-        folders = view_folders("| `x` |\n\n| folder of `views` |\n| `low` | a |\n| `high` | b |\n")
-        self.assertEqual(folders, ["low", "high"])
+    def test_view_rooms(self) -> None:
         rows = (
-            ("high/x.js", "import { y } from '../low/y.js';", True),
-            ("low/x.js", "import { y } from './y.js';", True),
-            ("low/x.js", "import { y } from '../../parts/y.js';", True),
-            ("views.js", "import { y } from './high/y.js';", True),
-            ("low/x.js", "import { y } from '../high/y.js';", False),
-            ("low/x.js", "/** @type {import('../high/y.js').Y} */", False),
-            ("high/x.js", "import '../views.js';", False),
-            ("high/inner/x.js", "", False),
+            ("guest/a/x.js", "import { y } from '../../common/y.js';", True),
+            ("staff/a/x.js", "import { y } from '../b/y.js';", True),
+            ("common/x.js", "import { y } from '../../parts/y.js';", True),
+            ("views.js", "import { y } from './guest/a/y.js';", True),
+            ("views.js", "import { y } from './staff/a/y.js';", False),
+            ("guest/a/x.js", "import { y } from '../../staff/a/y.js';", False),
+            ("guest/a/x.js", "/** @type {import('../../staff/a/y.js').Y} */", False),
+            ("staff/a/x.js", "import { y } from '../../guest/a/y.js';", False),
+            ("common/x.js", "import { y } from '../guest/a/y.js';", False),
+            ("common/x.js", "import { y } from '../staff/a/y.js';", False),
+            ("guest/a/x.js", "import '../../views.js';", False),
         )
         for path, text, allowed in rows:
             with self.subTest(path=path, text=text):
-                self.assertEqual(self.lines(view_order(folders), VIEWS + path, text),
-                                 [] if allowed else [1])
+                self.assertEqual(self.lines(view_rooms, VIEWS + path, text), [] if allowed else [1])
+
+    def test_cycle_of_views(self) -> None:
+        files = [(VIEWS + "staff/a/x.js", "import './y.js'; import './b/x.js';"),
+                 (VIEWS + "staff/a/b/x.js", "import '../../c/x.js';")]
+        self.assertEqual(cycle_of_views(files), [])
+        files.append((VIEWS + "staff/c/y.js", "import '../a/y.js';"))
+        self.assertEqual(cycle_of_views(files), ["staff/a", "staff/a/b", "staff/c"])
 
     def test_links_are_relative_and_outside_of_code(self) -> None:
         text = "[a](b.md#c)\n```\n[a](b)\n```\n`[a](b)` [a](#c) [a](http://b) ![a](../b.png)\n"

@@ -21,8 +21,8 @@ import { Store } from './state/store.js';
 import { WatchList } from './state/watch_list.js';
 import { showDetailsIf } from './texts/refusals.js';
 import { fillTexts, texts } from './texts/texts.js';
-import { AuctionList } from './views/auction/auction_list.js';
-import { EventPage } from './views/event/event_page.js';
+import { AuctionList } from './views/guest/lots/auction_list.js';
+import { EventPage } from './views/guest/event/event_page.js';
 import { ConnectionBadge, Masthead } from './views/masthead.js';
 import { Views } from './views/views.js';
 

@@ -20,15 +20,15 @@ import { redrawNameParagraphs } from './parts/name_paragraph.js';
 import { hashOf } from './parts/router.js';
 import { Rates } from './state/rates.js';
 import { chooseLanguage, language, LANGUAGES, texts } from './texts/texts.js';
-import { LiveAlerts } from './views/live/live_alerts.js';
-import { BillReminder } from './views/mine/own_bills.js';
-import { Notices, NotificationSwitch } from './views/notices/notices.js';
-import { OwnNotices } from './views/notices/own_notices.js';
-import { LotActions } from './views/auction/lot_actions.js';
-import { PlainList } from './views/plain/plain_list.js';
-import { QuickActions } from './views/plain/quick_actions.js';
-import { PriceAnnouncements } from './views/notices/price_announcements.js';
-import { showRestoreBanner } from './views/notices/restore_banner.js';
+import { LiveAlerts } from './views/guest/live/live_alerts.js';
+import { BillReminder } from './views/guest/bill/own_bills.js';
+import { Notices, NotificationSwitch } from './views/common/notices.js';
+import { OwnNotices } from './views/guest/lots/notices/own_notices.js';
+import { LotActions } from './views/common/lots/lot_actions.js';
+import { PlainList } from './views/guest/lots/plain/plain_list.js';
+import { QuickActions } from './views/guest/lots/plain/quick_actions.js';
+import { PriceAnnouncements } from './views/guest/lots/notices/price_announcements.js';
+import { showRestoreBanner } from './views/guest/lots/notices/restore_banner.js';
 
 export class DeferredFeatures {
   #identity;

@@ -11,7 +11,7 @@ from pathlib import Path
 from test_lint import EXEMPT, NODE_MODULES, ROOT, has_linters
 
 API = "services/contract/api"
-PANEL = "frontend/static/views/bill/party_panel.js"
+PANEL = "frontend/static/views/staff/checkout/bill/party_panel.js"
 FEES = "frontend/static/state/fees.js"
 BUTTON = "frontend/static/parts/button.js"
 

@@ -1,5 +1,5 @@
 // The pages outside the staff's frame, and who may open them. The table of the staff's pages is in
-// views/frame/staff_pages.js, so that a guest's browser does not load it.
+// views/staff/frame/staff_pages.js, so that a guest's browser does not load it.
 
 /** @typedef {(identity: Model['identity']) => boolean} Right */
 /**

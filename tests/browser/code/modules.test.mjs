@@ -25,10 +25,11 @@ async function withImports(file, seen = new Set()) {
   return seen;
 }
 
-test('guests load no code that needs the texts of the staff', async () => {
+test('guests load neither the views nor the texts of the staff', async () => {
   const loaded = await withImports('entries/guests.js');
-  assert.ok(loaded.has('views/masthead.js') && loaded.has('views/auction/bid_form.js'));
+  assert.ok(loaded.has('views/masthead.js') && loaded.has('views/guest/lots/bid_form.js'));
   assert.ok(!loaded.has('texts/staff_texts.js'));
+  assert.deepEqual([...loaded].filter((file) => file.startsWith('views/staff/')), []);
   assert.ok((await withImports('entries/staff.js')).has('texts/staff_texts.js'));
 });
 

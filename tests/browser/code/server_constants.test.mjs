@@ -16,9 +16,9 @@ import {
 import { refusalText, showDetailsIf } from '../../../frontend/static/texts/refusals.js';
 import {
   copiedFields, ITEM_DECISIONS, SALE_DECISIONS,
-} from '../../../frontend/static/views/sales/copied_fields.js';
-import { FREE_LINES, METHODS } from '../../../frontend/static/views/settlement/bill_tables.js';
-import { LOT_COLUMNS } from '../../../frontend/static/views/sheets/lot_columns.js';
+} from '../../../frontend/static/views/staff/sales/copied_fields.js';
+import { FREE_LINES, METHODS } from '../../../frontend/static/views/common/bill/bill_tables.js';
+import { LOT_COLUMNS } from '../../../frontend/static/views/staff/import/cells/lot_columns.js';
 import { GENERAL, OF_PROGRAMS, OF_STAFF } from './refusal_codes.mjs';
 
 const ROOT = new URL('../../../', import.meta.url);

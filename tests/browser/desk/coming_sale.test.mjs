@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { laterExpiry } from '../../../frontend/static/views/printing/slip_expiry.js';
+import { laterExpiry } from '../../../frontend/static/views/staff/print/slip_expiry.js';
 import { expectCount } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { GalaRoom } from '../houses/gala_room.mjs';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import '../harness/texts.mjs';
-import { STAFF_PAGES } from '../../../frontend/static/views/frame/staff_pages.js';
+import { STAFF_PAGES } from '../../../frontend/static/views/staff/frame/staff_pages.js';
 import { PAY } from '../harness/checkout_page.mjs';
 import { eventually, expectCount, expectText, SLOWNESS } from '../harness/expect.mjs';
 import { LAPTOP } from '../harness/inspection.mjs';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 
 import '../harness/texts.mjs'; // before the page's modules
-import { STAFF_PAGES } from '../../../frontend/static/views/frame/staff_pages.js';
+import { STAFF_PAGES } from '../../../frontend/static/views/staff/frame/staff_pages.js';
 import { faultsOn } from '../harness/axe.mjs';
 import { eventually, expectCount, expectText } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 
 import '../harness/texts.mjs';
-import { STAFF_PAGES } from '../../../frontend/static/views/frame/staff_pages.js';
+import { STAFF_PAGES } from '../../../frontend/static/views/staff/frame/staff_pages.js';
 import { eventually } from '../harness/expect.mjs';
 import { LAPTOP, PHONE, PROJECTOR } from '../harness/inspection.mjs';
 import { SHORT_LOT } from '../houses/sample_house.mjs';

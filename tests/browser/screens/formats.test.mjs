@@ -209,7 +209,7 @@ test('another file is shown in each encoding, by lines that tell the encodings a
 
 test('the entities of HTML are decoded once, and a link stays as it is', async () => {
   assert.deepEqual(await inPage(async (all) => {
-    const { withoutHtml } = await import('/views/reading/html_text.js');
+    const { withoutHtml } = await import('/views/staff/import/rows/html_text.js');
     return all.map(withoutHtml);
   }, ['<p>Caf&eacute;&nbsp;&Lstrok;</p><p>2 &lt; 3 &#x1F3BB;</p>', '&amp;lt; <unsigned> ?a&copy=1']),
   ['Café Ł\n2 < 3 🎻', '&lt; <unsigned> ?a&copy=1']);

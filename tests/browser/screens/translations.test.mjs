@@ -15,7 +15,8 @@ const TRANSLATIONS = INCLUDED_LANGUAGES.filter((language) => language !== 'en');
 // The staff opens the projector and prints the papers, so their texts are in the staff's file.
 // Guests read everything that these modules write.
 const MODULES_FOR_GUESTS = [
-  'room/screen_page', 'room/appeal_board', 'room/message_board', 'printing/lot_papers',
+  'live/projector/screen_page', 'live/projector/appeal_board', 'live/projector/message_board',
+  'print/lot_papers',
 ];
 // The modules that print sign-in slips and posters also have the staff's forms.
 const ON_SLIPS_AND_POSTERS = [
@@ -62,7 +63,7 @@ test("each language has all texts of the guests' pages and of mails, with their 
 test('each language has the texts of the projector and of printed papers', () => {
   const ofStaff = messagesOf(STAFF_TEXTS, 'en');
   const used = MODULES_FOR_GUESTS
-    .flatMap((name) => readSource(`frontend/static/views/${name}.js`).match(/texts\.\w+\.\w+/g))
+    .flatMap((name) => readSource(`frontend/static/views/staff/${name}.js`).match(/texts\.\w+\.\w+/g))
     .map((path) => path.slice('texts.'.length)).filter((key) => ofStaff.has(key));
   assert.ok(used.includes('room.scan') && used.includes('projector.thankYou'));
   for (const language of TRANSLATIONS) {

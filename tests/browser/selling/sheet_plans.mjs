@@ -5,8 +5,8 @@ import { mock } from 'node:test';
 import '../harness/texts.mjs';
 import { gridOf } from '../../../frontend/static/format/sheets/columns.js';
 import { readCsv } from '../../../frontend/static/format/sheets/csv_lines.js';
-import { GuestImport } from '../../../frontend/static/views/import/guest_import.js';
-import { ResultImport } from '../../../frontend/static/views/import/result_import.js';
+import { GuestImport } from '../../../frontend/static/views/staff/import/guest_import.js';
+import { ResultImport } from '../../../frontend/static/views/staff/import/result_import.js';
 
 export const account = (number, name, paddle = String(number), email = undefined) => (
   { number, name, paddle, email, role: 'bidder', state: 'active', limit: null });

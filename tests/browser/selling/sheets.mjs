@@ -7,13 +7,13 @@ import '../harness/texts.mjs';
 import { localTimeOf } from '../../../frontend/static/format/dates.js';
 import { gridOf, letterOf } from '../../../frontend/static/format/sheets/columns.js';
 import { readCsv } from '../../../frontend/static/format/sheets/csv_lines.js';
-import { planLots } from '../../../frontend/static/views/import/lot_plan.js';
-import { readLots } from '../../../frontend/static/views/import/lot_rows.js';
+import { planLots } from '../../../frontend/static/views/staff/import/lot_plan.js';
+import { readLots } from '../../../frontend/static/views/staff/import/lot_rows.js';
 import {
   LOT_COLUMNS, refineLotColumns,
-} from '../../../frontend/static/views/sheets/lot_columns.js';
-import { People } from '../../../frontend/static/views/sheets/people.js';
-import { PictureFiles } from '../../../frontend/static/views/sheets/picture_files.js';
+} from '../../../frontend/static/views/staff/import/cells/lot_columns.js';
+import { People } from '../../../frontend/static/views/staff/import/cells/people.js';
+import { PictureFiles } from '../../../frontend/static/views/staff/import/cells/picture_files.js';
 
 const SCHEMAS = 'http://schemas.openxmlformats.org';
 const MAIN = `xmlns="${SCHEMAS}/spreadsheetml/2006/main"`;

@@ -11,7 +11,7 @@ import { readCsv } from '../../../frontend/static/format/sheets/csv_lines.js';
 import { readWorkbook } from '../../../frontend/static/format/sheets/workbook.js';
 import {
   separatorsOf,
-} from '../../../frontend/static/views/sheets/dialect_question.js';
+} from '../../../frontend/static/views/staff/import/files/dialect_question.js';
 import { VENDOR, vendorFiles } from '../tools/vendor.mjs';
 import { catalogueIn, hugeWorkbook, packed, workbookOf, workbookParts } from './sheets.mjs';
 

@@ -1,0 +1,7 @@
+import { texts } from '../../../../texts/staff_texts.js';
+
+/** @param {import('../../../../format/sheets/csv_lines.js').Line} line with a misplaced quote */
+export function quoteProblemOf({ number, lastNumber = number }) {
+  return lastNumber === number ? texts.importing.openQuote
+    : texts.importing.openQuoteUpTo({ line: lastNumber });
+}
