@@ -27,17 +27,15 @@ gavel_library(gavel_auction_book NORMAL
          auction/book/billing/invoices auction/book/billing/cards auction/book/decisions
          auction/book/persons auction/book/merging auction/book/snapshot auction/book/invariants
   LINKS gavel_auction_rules gavel_contract)
-gavel_library(gavel_auction_json MIXED FOLDER auction/json LINKS gavel_auction_book)
-gavel_library(gavel_auction_proofs LIGHT FOLDER auction/proofs LINKS gavel_auction_json)
+gavel_library(gavel_auction_lot_json MIXED FOLDER auction/lot_json LINKS gavel_auction_book)
+gavel_library(gavel_auction_proofs LIGHT FOLDER auction/proofs LINKS gavel_auction_lot_json)
 gavel_library(gavel_auction_house NORMAL FOLDER auction/house
   LINKS gavel_auction_proofs gavel_log)
 gavel_library(gavel_auction_attachments LIGHT FOLDER auction/attachments LINKS gavel_auction_house)
 gavel_library(gavel_auction_cards LIGHT FOLDER auction/cards auction/cards/restore
   LINKS gavel_auction_attachments gavel_web)
-gavel_library(gavel_auction MIXED FOLDER auction/api auction/api/invoices auction/api/resources
-  auction/api/mails
-  auction/api/guests auction/api/seats auction/api/transactions
-  auction/api/cards auction/api/codes LINKS gavel_auction_cards gavel_zones)
+gavel_library(gavel_auction MIXED FOLDER auction/api auction/api/*
+  LINKS gavel_auction_cards gavel_zones)
 
 gavel_library(gavel_accounts LIGHT FOLDER accounts accounts/alarms accounts/sign_in accounts/delivery accounts/mails
   accounts/records

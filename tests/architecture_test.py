@@ -69,7 +69,7 @@ MAX_LINE_CHARACTERS = 100
 PAGE_SUFFIXES = {".css", ".html", ".js"}  # of the dashboard
 MAX_UPWARD_INCLUDES = 10  # in the book
 DRIVER_WORDS = {"client", "driver", "handler", "service", "storage", "store", "transport"}
-AUCTION_LAYERS = ("rules", "book", "json", "proofs", "house", "attachments", "cards", "api")
+AUCTION_LAYERS = ("rules", "book", "lot_json", "proofs", "house", "attachments", "cards", "api")
 BACKUP_JOBS = {"off_site": 1, "schedule": 2, "restore": 3, "volumes": 3}  # folder and layer
 IMPORTER_USERS = ("services/runner/process", "services/backup/stored_log.cpp")
 GATEWAY_LAYERS = ("backend/", "requests/", "stream/", "routes/", "health/", "accounts/", "house/",
@@ -252,7 +252,7 @@ def higher_layers(path: str) -> tuple[str, ...]:
     folders = tuple(f"services/auction/{layer}/" for layer in AUCTION_LAYERS)
     for place, folder in enumerate(folders):
         if path.startswith(folder):
-            http = ("common/http/",) if place < AUCTION_LAYERS.index("json") else ()
+            http = ("common/http/",) if place < AUCTION_LAYERS.index("lot_json") else ()
             return folders[place + 1:] + http
     return ()
 
@@ -644,10 +644,10 @@ class TheRules(unittest.TestCase):
             ("services/auction/x.h", '"services/auction/../history/y.h"', False),
             ("services/auction/x.h", '"frontend/y.h"', False),
             ("services/auction/x.h", '"consensus/raft/y.h"', False),
-            ("services/auction/json/x.h", '"services/auction/book/y.h"', True),
-            ("services/auction/json/x.h", '"common/http/y.h"', True),
-            ("services/auction/json/x.h", '"services/auction/house/y.h"', False),
-            ("services/auction/book/sale/x.h", '"services/auction/json/y.h"', False),
+            ("services/auction/lot_json/x.h", '"services/auction/book/y.h"', True),
+            ("services/auction/lot_json/x.h", '"common/http/y.h"', True),
+            ("services/auction/lot_json/x.h", '"services/auction/house/y.h"', False),
+            ("services/auction/book/sale/x.h", '"services/auction/lot_json/y.h"', False),
             ("services/auction/book/x.h", '"common/http/y.h"', False),
             ("services/gateway/lots/x.h", '"services/gateway/backend/y.h"', True),
             ("services/gateway/route_table.cpp", '"services/gateway/lots/y.h"', True),

@@ -15,7 +15,7 @@ namespace gavel::auction {
 // auctions are lost when the process ends. The service that normally runs is AuctionNode, in
 // services/node/auction_node.h, whose log is replicated by Raft or stored in PostgreSQL.
 //
-// Both connect the same parts. To follow a bid, read api/resources/bids_handler.cpp (the route),
+// Both connect the same parts. To follow a bid, read api/bids/bids_handler.cpp (the route),
 // house/auction_house.h (the order of commands) and book/auction_book.h (the state).
 //
 // Loop thread only; borrows the host.

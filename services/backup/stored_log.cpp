@@ -27,7 +27,7 @@
 #include "consensus/table_log/driver/postgres_database.h"
 #include "services/auction/house/archive.h"
 #include "services/auction/house/live_book.h"
-#include "services/auction/json/public_auction.h"
+#include "services/auction/lot_json/public_auction.h"
 #include "services/auction/proofs/hash_chain.h"
 #include "services/auction/proofs/proof.h"
 #include "services/backup/backup_folder.h"

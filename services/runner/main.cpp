@@ -38,7 +38,7 @@
 #include "common/storage/files.h"
 #include "common/storage/sqlite.h"
 #include "common/web/trusted_client.h"
-#include "services/auction/api/bidder_tokens.h"
+#include "services/auction/api/accounts/bidder_tokens.h"
 #include "services/auction/book/command.h"
 #include "services/auction/proofs/proof_check.h"
 #include "services/backup/backup.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "common/logging/logging.h"
-#include "services/auction/api/bidder_tokens.h"
+#include "services/auction/api/accounts/bidder_tokens.h"
 #include "services/gateway/backend/presence.h"
 #include "services/importers/release_0_1/log.h"
 #include "services/importers/release_0_1/raft_messages.h"

@@ -8,7 +8,7 @@
 #include "common/http/invalid_field.h"
 #include "common/metrics/metrics_page.h"
 #include "services/accounts/mails/recipient.h"
-#include "services/auction/api/house_setup_handler.h"
+#include "services/auction/api/settings/house_setup_handler.h"
 #include "services/backup/off_site/off_site_error.h"
 #include "services/backup/off_site/repository.h"
 #include "services/backup/schedule/backup_place.h"

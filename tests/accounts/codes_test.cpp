@@ -4,7 +4,7 @@
 #include <string>
 
 #include "common/base/json.h"
-#include "services/auction/api/codes/code_table.h"
+#include "services/auction/api/accounts/code_table.h"
 #include "services/contract/limits.h"
 #include "tests/accounts/served_accounts.h"
 

@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "services/auction/json/sale_input.h"
+#include "services/auction/lot_json/sale_input.h"
 #include "tests/auction/live_commands.h"
 
 namespace gavel::auction {

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "services/auction/json/public_auction.h"
+#include "services/auction/lot_json/public_auction.h"
 #include "tests/auction/sale_commands.h"
 
 namespace gavel::auction {

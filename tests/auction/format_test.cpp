@@ -7,7 +7,7 @@
 #include "common/base/json.h"
 #include "services/auction/book/format/codec.h"
 #include "services/auction/house/live_book.h"
-#include "services/auction/json/create_input.h"
+#include "services/auction/lot_json/create_input.h"
 #include "services/auction/proofs/proof.h"
 #include "services/auction/proofs/proof_check.h"
 #include "tests/auction/ruled_commands.h"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "services/auction/book/sums/positions.h"
-#include "services/auction/json/uncounted_bids.h"
+#include "services/auction/lot_json/uncounted_bids.h"
 #include "tests/auction/live_commands.h"
 
 // Where live lots meet undos, accounts and corrections. Each rule is tested together with the

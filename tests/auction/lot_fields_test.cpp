@@ -1,4 +1,4 @@
-#include "services/auction/json/lot_fields.h"
+#include "services/auction/lot_json/lot_fields.h"
 
 #include <doctest/doctest.h>
 
@@ -8,9 +8,9 @@
 
 #include "common/base/json.h"
 #include "services/auction/house/search_text.h"
-#include "services/auction/json/create_input.h"
-#include "services/auction/json/public_auction.h"
-#include "services/auction/json/sale_input.h"
+#include "services/auction/lot_json/create_input.h"
+#include "services/auction/lot_json/public_auction.h"
+#include "services/auction/lot_json/sale_input.h"
 #include "services/contract/fields.h"
 #include "tests/auction/sale_commands.h"
 

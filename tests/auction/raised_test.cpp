@@ -1,4 +1,4 @@
-#include "services/auction/json/raised.h"
+#include "services/auction/api/sales/raised.h"
 
 #include <doctest/doctest.h>
 

@@ -2,8 +2,8 @@
 
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/rules_engine.h"
-#include "services/auction/json/public_auction.h"
-#include "services/auction/json/uncounted_bids.h"
+#include "services/auction/lot_json/public_auction.h"
+#include "services/auction/lot_json/uncounted_bids.h"
 #include "tests/auction/ruled_commands.h"
 
 namespace gavel::auction {

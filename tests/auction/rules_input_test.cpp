@@ -2,7 +2,7 @@
 
 #include "common/base/json.h"
 #include "common/http/json_request.h"
-#include "services/auction/json/create_input.h"
+#include "services/auction/lot_json/create_input.h"
 #include "tests/auction/ruled_commands.h"
 
 namespace gavel::auction {

@@ -3,10 +3,10 @@
 #include <string>
 #include <utility>
 
-#include "services/auction/api/settlements.h"
+#include "services/auction/api/lots/settlements.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/house/live_book.h"
-#include "services/auction/json/public_auction.h"
+#include "services/auction/lot_json/public_auction.h"
 #include "tests/auction/ruled_commands.h"
 
 // Lots after the end of their auctions: payment, collection, and offers to other bidders.

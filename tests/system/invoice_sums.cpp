@@ -27,7 +27,7 @@
 
 #include "common/base/json.h"
 #include "services/auction/api/invoices/invoice_json.h"
-#include "services/auction/json/fees_json.h"
+#include "services/auction/lot_json/fees_json.h"
 #include "tests/auction/commands.h"
 
 namespace {

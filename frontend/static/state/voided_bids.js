@@ -1,5 +1,5 @@
 // Finds the entries in a lot's list of bids that the house has voided. The server counts them by
-// the same rule for `uncounted_bids` (services/auction/json/uncounted_bids.cpp).
+// the same rule for `uncounted_bids` (services/auction/lot_json/uncounted_bids.cpp).
 
 /** @typedef {{bidder: string, amount: number, automatic: boolean}} Bid */
 /** @typedef {{bidder: string, all: boolean, bid_number: number | null}} Correction */

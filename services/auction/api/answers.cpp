@@ -10,8 +10,8 @@
 #include "common/http/client/cluster_service_client.h"
 #include "common/http/invalid_field.h"
 #include "common/http/piece_stream.h"
-#include "services/auction/api/secret_bids.h"
-#include "services/auction/json/lot_fields.h"
+#include "services/auction/api/bids/secret_bids.h"
+#include "services/auction/lot_json/lot_fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 

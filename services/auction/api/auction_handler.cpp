@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "services/auction/api/answers.h"
-#include "services/auction/api/house_setup_handler.h"
+#include "services/auction/api/handlers.h"
+#include "services/auction/api/log/outage_handler.h"
 #include "services/auction/api/mails/handlers.h"
-#include "services/auction/api/outage_handler.h"
-#include "services/auction/api/repository_handler.h"
-#include "services/auction/api/resources/handlers.h"
+#include "services/auction/api/settings/house_setup_handler.h"
+#include "services/auction/api/settings/repository_handler.h"
 #include "services/contract/api/unknown_names.h"
 #include "services/contract/input.h"
 

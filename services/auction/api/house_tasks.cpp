@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "services/auction/api/answers.h"
-#include "services/auction/api/auction_list.h"
+#include "services/auction/api/lots/auction_list.h"
 #include "services/auction/attachments/submit_task.h"
 
 namespace gavel::auction {

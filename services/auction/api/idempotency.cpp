@@ -10,7 +10,7 @@
 #include "common/http/client/forwarding.h"
 #include "services/auction/book/action_traits.h"
 #include "services/auction/book/heads.h"
-#include "services/auction/json/fees_json.h"
+#include "services/auction/lot_json/fees_json.h"
 
 namespace gavel::auction {
 namespace {

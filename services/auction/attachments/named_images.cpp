@@ -6,7 +6,8 @@
 #include <type_traits>
 #include <variant>
 
-#include "services/auction/json/house_profile.h"
+#include "common/base/json.h"
+#include "services/contract/input.h"
 
 namespace gavel::auction {
 namespace {
@@ -32,7 +33,7 @@ void append_hashes(const Announcement& announcement, std::vector<Digest>& hashes
 }
 
 void append_hashes_outside_lots(const AuctionBook& book, std::vector<Digest>& hashes) {
-    append_hash(digest_from_hex(profile_field(book.settings(), "logo")), hashes);
+    append_hash(digest_from_hex(text_member(stored_profile(book.settings()), "logo")), hashes);
     for (const auto& [id, sale] : book.sales().all()) {
         append_hashes(sale.details.announcement, hashes);
         for (const auto& [number, item] : sale.items) append_hash(item.details.image, hashes);

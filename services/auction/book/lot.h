@@ -10,7 +10,7 @@
 #include "services/auction/rules/auction_rules.h"
 #include "services/auction/rules/invoice_sums.h"
 
-// The details of a lot, and its edits. json/lot_fields.cpp has their names in requests.
+// The details of a lot, and its edits. lot_json/lot_fields.cpp has their names in requests.
 namespace gavel::auction {
 
 // Log time of creation in milliseconds, or the next free number.

@@ -11,8 +11,8 @@
 #include "common/base/json_writer.h"
 #include "services/auction/book/prefetch.h"
 #include "services/auction/book/rules_engine.h"
-#include "services/auction/json/live_json.h"
-#include "services/auction/json/public_auction.h"
+#include "services/auction/lot_json/live_json.h"
+#include "services/auction/lot_json/public_auction.h"
 #include "services/contract/event.h"
 #include "services/contract/limits.h"
 

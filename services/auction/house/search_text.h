@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "services/auction/book/auction.h"
-#include "services/auction/json/lot_fields.h"
+#include "services/auction/lot_json/lot_fields.h"
 #include "services/auction/rules/catalogue.h"
 #include "services/contract/names.h"
 #include "services/contract/search.h"

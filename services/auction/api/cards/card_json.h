@@ -4,7 +4,7 @@
 #include <string>
 
 #include "services/auction/api/invoices/invoice_context.h"
-#include "services/auction/api/invoices/sale_object.h"
+#include "services/auction/api/sales/sale_object.h"
 #include "services/contract/list_page.h"
 
 namespace gavel::auction {

@@ -7,10 +7,10 @@
 #include "services/auction/api/cards/card_requests.h"
 #include "services/auction/api/cards/found_json.h"
 #include "services/auction/api/cards/saved_card_json.h"
+#include "services/auction/api/handlers.h"
 #include "services/auction/api/object_response.h"
-#include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/decisions/restores.h"
-#include "services/auction/json/fees_json.h"
+#include "services/auction/lot_json/fees_json.h"
 #include "services/contract/fields.h"
 #include "services/contract/input.h"
 

@@ -8,7 +8,7 @@
 #include "common/base/json_writer.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/cards/card_courier.h"
-#include "services/auction/json/fees_json.h"
+#include "services/auction/lot_json/fees_json.h"
 
 namespace gavel::auction {
 namespace {

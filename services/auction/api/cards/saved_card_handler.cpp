@@ -2,12 +2,12 @@
 #include <optional>
 #include <utility>
 
+#include "services/auction/api/accounts/bound_accounts.h"
 #include "services/auction/api/answers.h"
-#include "services/auction/api/bound_accounts.h"
 #include "services/auction/api/cards/card_requests.h"
 #include "services/auction/api/cards/saved_card_json.h"
+#include "services/auction/api/handlers.h"
 #include "services/auction/api/object_response.h"
-#include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/billing/cards/saving.h"
 #include "services/contract/fields.h"
 

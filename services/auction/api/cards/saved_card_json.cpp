@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "services/auction/api/accounts/account_fields.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/billing/invoices/refunds.h"
@@ -12,7 +13,6 @@
 #include "services/auction/cards/stripe_amounts.h"
 #include "services/auction/cards/stripe_calls.h"
 #include "services/auction/cards/stripe_errors.h"
-#include "services/auction/json/account_fields.h"
 #include "services/contract/fields.h"
 
 namespace gavel::auction {

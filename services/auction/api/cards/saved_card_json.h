@@ -7,7 +7,7 @@
 
 #include "services/auction/api/authorization.h"
 #include "services/auction/api/invoices/invoice_context.h"
-#include "services/auction/api/invoices/sale_object.h"
+#include "services/auction/api/sales/sale_object.h"
 #include "services/auction/book/actions/card_actions.h"
 
 namespace gavel {

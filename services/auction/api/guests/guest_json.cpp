@@ -5,11 +5,11 @@
 
 #include "common/base/json.h"
 #include "common/http/invalid_field.h"
+#include "services/auction/api/accounts/account_fields.h"
 #include "services/auction/api/cards/saved_card_json.h"
-#include "services/auction/api/invoices/sale_object.h"
-#include "services/auction/api/seats/seat_view.h"
+#include "services/auction/api/sales/sale_object.h"
+#include "services/auction/api/tickets/seat_view.h"
 #include "services/auction/book/guests/in_sale.h"
-#include "services/auction/json/account_fields.h"
 #include "services/contract/fields.h"
 #include "services/contract/names.h"
 

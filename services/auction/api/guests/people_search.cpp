@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "common/http/invalid_field.h"
-#include "services/auction/api/seats/seat_texts.h"
+#include "services/auction/api/tickets/seat_texts.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"

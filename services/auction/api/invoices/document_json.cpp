@@ -4,9 +4,9 @@
 #include <nlohmann/json.hpp>
 
 #include "common/zones/time_zone.h"
-#include "services/auction/api/invoices/sale_object.h"
+#include "services/auction/api/payments/bank_account.h"
+#include "services/auction/api/sales/sale_object.h"
 #include "services/auction/book/sums/positions.h"
-#include "services/auction/json/bank_account.h"
 #include "services/contract/person.h"
 
 namespace gavel::auction {

@@ -3,10 +3,10 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/json.h"
+#include "services/auction/api/settings/house_profile.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/sale/folded_name.h"
-#include "services/auction/json/house_profile.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"
 

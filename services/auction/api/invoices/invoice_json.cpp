@@ -8,13 +8,14 @@
 
 #include "services/auction/api/cards/card_json.h"
 #include "services/auction/api/cards/saved_card_json.h"
+#include "services/auction/api/gifts/gift_json.h"
 #include "services/auction/api/invoices/document_json.h"
-#include "services/auction/api/invoices/gift_json.h"
-#include "services/auction/api/invoices/item_json.h"
 #include "services/auction/api/invoices/parcel_addresses.h"
 #include "services/auction/api/invoices/party_key.h"
-#include "services/auction/api/invoices/payment_list.h"
-#include "services/auction/api/invoices/sale_object.h"
+#include "services/auction/api/items/item_json.h"
+#include "services/auction/api/payments/payment_list.h"
+#include "services/auction/api/sales/raised.h"
+#include "services/auction/api/sales/sale_object.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/billing/invoices/payouts.h"
 #include "services/auction/book/billing/invoices/refunds.h"
@@ -23,7 +24,6 @@
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/raised.h"
 #include "services/auction/book/sums/reductions.h"
-#include "services/auction/json/raised.h"
 #include "services/contract/person.h"
 
 namespace gavel::auction {

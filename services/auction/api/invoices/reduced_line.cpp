@@ -3,7 +3,7 @@
 #include "common/base/json.h"
 #include "common/base/json_writer.h"
 #include "common/http/invalid_field.h"
-#include "services/auction/api/seats/seat_input.h"
+#include "services/auction/api/tickets/seat_input.h"
 #include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"

@@ -9,7 +9,7 @@
 #include "services/auction/api/submitter.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/guests/announcements.h"
-#include "services/auction/json/lot_values.h"
+#include "services/auction/lot_json/lot_values.h"
 #include "services/contract/fields.h"
 
 namespace gavel::auction {

@@ -4,7 +4,7 @@
 
 #include "common/http/json_request_handler.h"
 
-// Parts of AuctionHandler, like those in resources/handlers.h.
+// Parts of AuctionHandler, like those in ../handlers.h.
 namespace gavel::auction {
 
 class AuctionHouse;

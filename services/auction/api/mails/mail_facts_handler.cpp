@@ -6,8 +6,8 @@
 
 #include "common/base/json.h"
 #include "services/auction/api/house_tasks.h"
-#include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/api/mails/handlers.h"
+#include "services/auction/api/sales/sale_object.h"
 #include "services/auction/book/sums/allocation.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/purchases.h"

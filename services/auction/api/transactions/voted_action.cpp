@@ -5,8 +5,8 @@
 
 #include "common/base/json.h"
 #include "common/base/json_writer.h"
-#include "services/auction/json/lot_fields.h"
-#include "services/auction/json/public_auction.h"
+#include "services/auction/lot_json/lot_fields.h"
+#include "services/auction/lot_json/public_auction.h"
 
 namespace gavel::auction {
 namespace {

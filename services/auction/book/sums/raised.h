@@ -5,7 +5,7 @@
 
 #include "services/auction/book/sale/sale.h"
 
-// What a sale has raised, as far as its ledger has it. json/raised.h adds the lots that are open.
+// What a sale has raised, as far as its ledger has it. api/sales/raised.h adds the open lots.
 namespace gavel::auction {
 
 // The lines of the buyer's bill without its discounts. Each is lowered by the discounts that name

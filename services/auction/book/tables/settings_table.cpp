@@ -46,4 +46,11 @@ void SettingsTable::read_own_settings() {
     key_batch_ = static_cast<std::size_t>(number(key_batch_setting, most_keys, most_keys));
 }
 
+nlohmann::json stored_profile(const SettingsTable& settings) {
+    const auto found = settings.all().find(profile_setting);
+    const nlohmann::json stored =
+        try_parse_json(found == settings.all().end() ? "" : found->second.value);
+    return stored.is_object() ? stored : nlohmann::json::object();
+}
+
 }  // namespace gavel::auction

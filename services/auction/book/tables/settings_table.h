@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <type_traits>
 
@@ -63,5 +64,7 @@ class SettingsTable {
 // `terms`, `payment` and `opening_hours`, and perhaps `time_zone`, `language`, `bidder_names` and
 // `staff_sign_in`. It is a setting in the log (SettingsTable).
 inline constexpr const char* profile_setting = "house";
+// That object, without defaults.
+nlohmann::json stored_profile(const SettingsTable& settings);
 
 }  // namespace gavel::auction
