@@ -1,4 +1,5 @@
-gavel_library(gavel_base NORMAL FOLDER base LINKS OpenSSL::Crypto nlohmann_json::nlohmann_json)
+gavel_library(gavel_base NORMAL FOLDER base
+  LINKS OpenSSL::Crypto nlohmann_json::nlohmann_json $<COMPILE_ONLY:PkgConfig::icu>)
 gavel_library(gavel_zones LIGHT FOLDER zones LINKS ${CCTZ_LIBRARY})
 gavel_library(gavel_formats LIGHT FOLDER formats
   LINKS gavel_base PkgConfig::qrencode ${ICAL_LIBRARY} ${PNG_LIBRARY})

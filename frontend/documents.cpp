@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "common/base/json.h"
+#include "common/base/utf8.h"
 #include "common/http/url.h"
 #include "common/texts/formatting.h"
 #include "common/texts/html.h"
@@ -76,11 +77,7 @@ std::string joined(std::initializer_list<std::string> parts) {
 
 // Shortens the text, and puts it on one line.
 std::string summary_of(std::string text) {
-    if (text.size() > summary_bytes) {
-        std::size_t end = summary_bytes;
-        while ((text[end] & 0xc0) == 0x80) --end;  // do not split a UTF-8 character
-        text = text.substr(0, end) + "…";
-    }
+    if (text.size() > summary_bytes) text = utf8_prefix(text, summary_bytes) + "…";
     std::replace(text.begin(), text.end(), '\n', ' ');
     return text;
 }

@@ -93,7 +93,8 @@ LIBRARY_HOMES = (
                                  "services/accounts/sign_in/passkeys.cpp", "evaluation/load.cpp")),
     (re.compile(r"prometheus/.*"), ("common/metrics/",)),
     (re.compile(r"sqlite3(ext)?\.h"), ("common/storage/", "tests/")),  # tests make its disk fail
-    (re.compile(r"unicode/.*"), ("common/texts/", "tests/contract/search_test.cpp")),
+    (re.compile(r"unicode/.*"), ("common/texts/", "common/base/utf8.cpp",
+                                 "tests/contract/search_test.cpp")),
     (re.compile(r"zstd\.h"), ("common/storage/",)),
     (re.compile(r"doctest(/.*|\.h)"), ("tests/",)),
 )

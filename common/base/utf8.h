@@ -2,18 +2,14 @@
 
 #include <cstddef>
 #include <string>
+#include <string_view>
 
 namespace gavel {
 
 // The longest start of the text that has at most `max_bytes`, and ends between two characters.
-inline std::string utf8_prefix(std::string text, std::size_t max_bytes) {
-    if (text.size() <= max_bytes) return text;
-    const auto continues = [](char byte) {
-        return (static_cast<unsigned char>(byte) >> 6) == 0b10;
-    };
-    while (max_bytes > 0 && continues(text[max_bytes])) --max_bytes;
-    text.resize(max_bytes);
-    return text;
-}
+std::string utf8_prefix(std::string_view text, std::size_t max_bytes);
+
+// The first `count` code points of the text, or all of a shorter text. Borrows the text.
+std::string_view first_characters(std::string_view text, std::size_t count);
 
 }  // namespace gavel

@@ -8,6 +8,7 @@
 #include <stdexcept>
 
 #include "common/base/crypto.h"
+#include "common/base/utf8.h"
 #include "common/http/url.h"
 #include "common/limits.h"
 
@@ -94,9 +95,8 @@ std::string mail_header_text(std::string_view text) {
     if (is_plain) return std::string(text);
     std::string words;
     while (!text.empty()) {
-        std::size_t size = std::min(max_word_bytes, text.size());
-        // Each word has whole characters.
-        while (size > 1 && size < text.size() && (text[size] & 0xc0) == 0x80) --size;
+        // Each word has whole characters. In invalid UTF-8, the prefix can be empty.
+        const std::size_t size = std::max(utf8_prefix(text, max_word_bytes).size(), 1UZ);
         if (!words.empty()) words += "\r\n ";
         words += "=?utf-8?B?" + base64(text.substr(0, size)) + "?=";
         text.remove_prefix(size);

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "common/base/utf8.h"
 #include "services/contract/names.h"
 
 namespace gavel {
@@ -24,9 +25,8 @@ class Replacements {
     explicit Replacements(std::string_view table) {
         while (!table.empty()) {
             const std::string_view entry = table.substr(0, table.find(' '));
-            std::size_t size = 1;
-            while (size < entry.size() && (entry[size] & 0xc0) == 0x80) ++size;
-            entries_.emplace_back(entry.substr(0, size), entry.substr(size));
+            const std::string_view character = first_characters(entry, 1);
+            entries_.emplace_back(character, entry.substr(character.size()));
             begins_entry_[static_cast<unsigned char>(entry.front())] = true;
             table.remove_prefix(std::min(table.size(), entry.size() + 1));
         }

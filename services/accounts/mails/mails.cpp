@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/json.h"
+#include "common/base/utf8.h"
 #include "common/zones/time_zone.h"
 #include "services/accounts/mails/bill_text.h"
 #include "services/contract/amount_due.h"
@@ -317,9 +318,7 @@ std::string push_text(const Letterhead& head, Kind kind, std::vector<MailedLot> 
     for (std::size_t i = 0; i < std::min(lots.size(), limits::max_pushed_lots); ++i) {
         std::string& name = lots[i].name = title_of(lots[i]);
         if (name.size() > limits::max_pushed_title_bytes) {
-            std::size_t end = limits::max_pushed_title_bytes;
-            while ((name[end] & 0xc0) == 0x80) --end;  // within a character of UTF-8
-            name = name.substr(0, end) + "…";
+            name = utf8_prefix(name, limits::max_pushed_title_bytes) + "…";
         }
         body += (i == 0 ? "" : "\n") + sentence_about(head, kind, lots[i]);
     }

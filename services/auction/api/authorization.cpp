@@ -1,13 +1,13 @@
 #include "services/auction/api/authorization.h"
 
 #include <algorithm>
-#include <bit>
 #include <iterator>
 #include <unordered_map>
 #include <utility>
 #include <variant>
 #include <vector>
 
+#include "common/base/utf8.h"
 #include "common/http/invalid_field.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/house/live_book.h"
@@ -49,8 +49,7 @@ HTTPError refusal_of(Access access, Right right, const CallingAccount& caller) {
 bool is_reserved(const std::string& name) {
     const bool is_ascii = static_cast<signed char>(name.front()) >= 0;
     if (is_ascii) return name.front() == '#';
-    const auto first_bytes = std::countl_one(static_cast<unsigned char>(name.front()));
-    return comparable_name(name.substr(0, static_cast<std::size_t>(first_bytes))).starts_with('#');
+    return comparable_name(first_characters(name, 1)).starts_with('#');
 }
 
 class Authorization {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/json.h"
+#include "common/base/utf8.h"
 #include "common/http/invalid_field.h"
 #include "common/http/url.h"
 #include "services/auction/api/payments/bank_account.h"
@@ -27,13 +28,8 @@ constexpr Units epc_end_units = Units{1'000'000'000} * Money::units_per_whole;
 // Appends whole UTF-8 characters of `text`: at most `characters` of them, and only while the code
 // stays within `epc_bytes`.
 void append_to_epc(std::string& code, const std::string& text, std::size_t characters) {
-    for (std::size_t begin = 0; begin < text.size() && characters > 0; --characters) {
-        std::size_t end = begin + 1;
-        while (end < text.size() && (text[end] & 0xc0) == 0x80) ++end;
-        if (code.size() + end - begin > epc_bytes) return;
-        code.append(text, begin, end - begin);
-        begin = end;
-    }
+    if (code.size() >= epc_bytes) return;
+    code += utf8_prefix(first_characters(text, characters), epc_bytes - code.size());
 }
 
 void fill_in(std::string& link, std::string_view name, const std::string& value) {

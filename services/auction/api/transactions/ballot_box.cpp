@@ -190,7 +190,7 @@ Task<Response> BallotBox::commit(JSONRequest message) {
     if (decided(ballot.transaction) == nullptr) {
         if (response.status >= 500) co_return response;
         std::string reason = text_member(try_parse_json(response.body), "error");
-        reason = utf8_prefix(std::move(reason), limits::max_transaction_reason_bytes);
+        reason = utf8_prefix(reason, limits::max_transaction_reason_bytes);
         if (response.status < 300) reason = no_change_reason;
         AbortTransaction abort{ballot.transaction, std::move(reason), own_participant_name,
                                ballot.participants, ballot};

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/base/utf8.h"
 #include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/command.h"
 #include "services/auction/book/rules_engine.h"
@@ -13,9 +14,7 @@ namespace {
 std::string invoiced_title(const std::string& name) {
     if (name.size() <= limits::max_invoiced_title_bytes) return name;
     const std::string dots = "…";
-    std::size_t end = limits::max_invoiced_title_bytes - dots.size();
-    while (end > 0 && (name[end] & 0xc0) == 0x80) --end;  // do not cut a UTF-8 character
-    return name.substr(0, end) + dots;
+    return utf8_prefix(name, limits::max_invoiced_title_bytes - dots.size()) + dots;
 }
 
 // Updates the ledger from the lot's current result. Payments stay with their payer, whatever
