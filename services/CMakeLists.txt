@@ -26,7 +26,7 @@ gavel_library(gavel_auction_book NORMAL
          auction/book/billing/orders auction/book/billing/gift_receipts auction/book/billing/found
          auction/book/billing/invoices auction/book/billing/cards auction/book/decisions
          auction/book/persons auction/book/merging auction/book/snapshot auction/book/invariants
-  LINKS gavel_auction_rules gavel_contract)
+  LINKS gavel_auction_rules gavel_contract gavel_zones)
 gavel_library(gavel_auction_lot_json MIXED FOLDER auction/lot_json LINKS gavel_auction_book)
 gavel_library(gavel_auction_proofs LIGHT FOLDER auction/proofs LINKS gavel_auction_lot_json)
 gavel_library(gavel_auction_house NORMAL FOLDER auction/house

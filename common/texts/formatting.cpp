@@ -9,7 +9,6 @@
 
 #include <algorithm>
 #include <array>
-#include <ctime>
 #include <map>
 #include <memory>
 #include <optional>
@@ -20,6 +19,7 @@
 
 #include "common/base/currency.h"
 #include "common/limits.h"
+#include "common/zones/time_zone.h"
 
 namespace gavel {
 namespace {
@@ -69,10 +69,8 @@ const auto& kept(std::string_view key, Make make) {
 }
 
 std::string format_calendar(const std::string& locale, const std::string& text, bool is_day) {
-    std::tm parts{};
-    parts.tm_year = 100;
-    parts.tm_mday = 1;
-    if (strptime(text.c_str(), is_day ? "%Y-%m-%d" : "%H:%M", &parts) == nullptr) return text;
+    const auto time_s = parse_utc_time(text, is_day ? "%E4Y-%m-%d" : "%H:%M");
+    if (!time_s) return text;
     const icu::DateFormat& format = kept(locale + (is_day ? " day" : " time"), [&] {
         using icu::DateFormat;
         std::unique_ptr<DateFormat> made(
@@ -83,7 +81,7 @@ std::string format_calendar(const std::string& locale, const std::string& text, 
         return made;
     });
     icu::UnicodeString written;
-    return utf8_of(format.format(static_cast<UDate>(timegm(&parts)) * 1000, written));
+    return utf8_of(format.format(static_cast<UDate>(*time_s) * 1000, written));
 }
 
 // Returns the names of the pattern's arguments, or nothing if the pattern is invalid.

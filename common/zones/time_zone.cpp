@@ -67,6 +67,12 @@ std::string local_time_text(std::int64_t unix_seconds, const std::string& zone,
                         loaded);
 }
 
+std::optional<std::int64_t> parse_utc_time(const std::string& text, const char* format) {
+    cctz::time_point<cctz::seconds> time;
+    if (!cctz::parse(format, text, cctz::utc_time_zone(), &time)) return std::nullopt;
+    return time.time_since_epoch().count();
+}
+
 std::optional<std::int64_t> noon_of_day(const std::string& day, const std::string& zone) {
     cctz::time_zone loaded;
     if (!load_zone(zone, loaded)) loaded = cctz::utc_time_zone();

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cctype>
 #include <charconv>
-#include <ctime>
 #include <filesystem>
 #include <memory>
 #include <set>
@@ -15,6 +14,7 @@
 #include "common/storage/compression.h"
 #include "common/storage/exclusive_database.h"
 #include "common/storage/files.h"
+#include "common/zones/time_zone.h"
 #include "services/auction/attachments/image_store.h"
 #include "services/auction/proofs/hash_chain.h"
 #include "services/backup/backup_refusal.h"
@@ -109,8 +109,7 @@ bool is_part_of_backup(const std::string& name) {
 }
 
 std::int64_t Backup::unix_seconds() const {
-    std::tm parts{};
-    return ::strptime(time.c_str(), "%Y-%m-%dT%H:%M:%SZ", &parts) == nullptr ? 0 : ::timegm(&parts);
+    return parse_utc_time(time, "%E4Y-%m-%dT%H:%M:%SZ").value_or(0);
 }
 
 std::set<std::string> entries_of(const Backup& backup) {

@@ -1,12 +1,12 @@
 #include "services/auction/book/heads.h"
 
 #include <algorithm>
-#include <ctime>
 #include <map>
 #include <utility>
 
 #include "common/base/clock.h"
 #include "common/base/json_writer.h"
+#include "common/zones/time_zone.h"
 #include "services/auction/book/journal/journal.h"
 
 namespace gavel::auction {
@@ -16,9 +16,9 @@ std::string utc_day_text(std::int64_t day) {
 }
 
 std::optional<std::int64_t> parse_utc_day(std::string_view text) {
-    std::tm date{};
-    ::strptime(std::string(text).c_str(), "%Y-%m-%d", &date);
-    const std::int64_t day = ::timegm(&date) * 1'000'000 / us_per_day;
+    const auto time_s = parse_utc_time(std::string(text), "%E4Y-%m-%d");
+    if (!time_s) return std::nullopt;
+    const std::int64_t day = *time_s * 1'000'000 / us_per_day;
     return day >= 0 && utc_day_text(day) == text ? std::optional(day) : std::nullopt;
 }
 

@@ -1,7 +1,6 @@
 #include "services/backup/off_site/snapshots.h"
 
 #include <algorithm>
-#include <ctime>
 #include <iterator>
 #include <tuple>
 #include <utility>
@@ -9,6 +8,7 @@
 #include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/zones/time_zone.h"
 #include "services/backup/backup_folder.h"
 
 namespace gavel::off_site {
@@ -116,12 +116,9 @@ std::optional<Snapshots> snapshots_in(std::string_view listing) {
 std::optional<std::int64_t> parse_time(std::string_view text) {
     std::string spaced(text);
     std::ranges::replace(spaced, 'T', ' ');
-    for (const char* format : {"%F %T%z", "%F %T", "%F %R%z", "%F %R"}) {
-        std::tm parts{};
-        if (::strptime(spaced.c_str(), format, &parts) != spaced.c_str() + spaced.size()) continue;
-        const std::tm given = parts;
-        const std::int64_t time_s = ::timegm(&parts);  // turns February 30 into a day of March
-        if (parts.tm_mday == given.tm_mday) return time_s - given.tm_gmtoff;
+    for (const char* rest : {":%S %Ez", ":%S", " %Ez", ""}) {
+        const std::string format = std::string("%E4Y-%m-%d %H:%M") + rest;
+        if (const auto time_s = parse_utc_time(spaced, format.c_str())) return time_s;
     }
     return std::nullopt;
 }
