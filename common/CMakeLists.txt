@@ -10,7 +10,8 @@ gavel_library(gavel_metrics NORMAL FOLDER metrics LINKS PkgConfig::prometheus)
 gavel_library(gavel_storage NORMAL FOLDER storage
   LINKS gavel_base gavel_logging SQLite3::SQLite3 PkgConfig::zstd)
 gavel_library(gavel_http NORMAL FOLDER http http/routing http/tracing
-  LINKS gavel_base gavel_logging gavel_metrics gavel_runtime ZLIB::ZLIB PkgConfig::libdeflate)
+  LINKS gavel_base gavel_logging gavel_metrics gavel_runtime ZLIB::ZLIB PkgConfig::libdeflate
+        CURL::libcurl)
 gavel_library(gavel_texts LIGHT FOLDER texts LINKS gavel_http gavel_zones PkgConfig::icu)
 gavel_library(gavel_http_tls NORMAL FOLDER http/tls LINKS gavel_base gavel_logging OpenSSL::SSL)
 gavel_library(gavel_http_client NORMAL FOLDER http/client LINKS gavel_http gavel_http_tls)

@@ -82,7 +82,7 @@ LIBRARY_HOMES = (
     (re.compile(r"archive(_entry)?\.h"), ("services/backup/backup_archive.cpp",)),
     (re.compile(r"CLI/.*"), ("services/runner/main.cpp",)),  # 9,000 lines of templates
     (re.compile(r"cctz/.*"), ("common/zones/",)),
-    (re.compile(r"curl/.*"), ("common/mail/", "common/web/")),
+    (re.compile(r"curl/.*"), ("common/http/url.cpp", "common/mail/", "common/web/")),
     (re.compile(r"httplib\.h"), ("common/web/", "tests/http/", "evaluation/bare_http_server.cpp",
                                  EXAMPLE_PARTICIPANT)),
     (re.compile(r"spdlog/.*"), ("common/logging/", EXAMPLE_PARTICIPANT)),

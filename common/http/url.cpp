@@ -1,6 +1,10 @@
 #include "common/http/url.h"
 
+#include <curl/curl.h>
+
 #include <algorithm>
+#include <memory>
+#include <new>
 #include <stdexcept>
 
 #include "common/base/text.h"
@@ -8,55 +12,34 @@
 namespace gavel {
 namespace {
 
-bool is_letter_or_digit(char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-}
-
-bool is_unreserved(char c) {
-    return is_letter_or_digit(c) || c == '-' || c == '.' || c == '_' || c == '~';
-}
+using CurlText = std::unique_ptr<char, decltype(&curl_free)>;
 
 bool is_host_character(char c) {
-    return is_letter_or_digit(c) || c == '.' || c == '-' || c == '_' || c == ':' || c == '[' ||
-           c == ']';
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+           std::string_view(".-_:[]").contains(c);
 }
 
 }  // namespace
 
 std::string percent_decode(std::string_view text, bool plus_is_space) {
-    constexpr auto none = std::string_view::npos;
-    if (text.find('%') == none && text.find('+') == none) return std::string(text);
-    std::string decoded;
-    decoded.reserve(text.size());
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        std::optional<std::uint8_t> byte;
-        if (text[i] == '%' && i + 2 < text.size()) {
-            byte = parse_number<std::uint8_t>(text.substr(i + 1, 2), 16);
-        }
-        if (byte) {
-            decoded += static_cast<char>(*byte);
-            i += 2;
-        } else {
-            decoded += plus_is_space && text[i] == '+' ? ' ' : text[i];
-        }
-    }
-    return decoded;
+    std::string plain(text);
+    if (plus_is_space) std::ranges::replace(plain, '+', ' ');
+    if (!text.contains('%')) return plain;  // saves an allocation for the lot's number in a bid
+    int size = 0;
+    const CurlText decoded(
+        curl_easy_unescape(nullptr, plain.data(), static_cast<int>(plain.size()), &size),
+        &curl_free);
+    if (!decoded) throw std::bad_alloc();
+    plain.assign(decoded.get(), size);
+    return plain;
 }
 
 std::string percent_encode(std::string_view text) {
-    static constexpr char digits[] = "0123456789ABCDEF";
-    std::string encoded;
-    for (const char c : text) {
-        if (is_unreserved(c)) {
-            encoded += c;
-        } else {
-            const auto byte = static_cast<unsigned char>(c);
-            encoded += '%';
-            encoded += digits[byte >> 4];
-            encoded += digits[byte & 15];
-        }
-    }
-    return encoded;
+    if (text.empty()) return "";  // for the length 0, libcurl would look for a NUL
+    const CurlText encoded(curl_easy_escape(nullptr, text.data(), static_cast<int>(text.size())),
+                           &curl_free);
+    if (!encoded) throw std::bad_alloc();
+    return encoded.get();
 }
 
 std::string form_text(std::initializer_list<std::pair<const char*, std::string>> fields) {
