@@ -95,20 +95,12 @@ std::string base64url(std::string_view bytes) {
 }
 
 std::optional<std::string> from_base64(std::string_view text) {
-    if (text.size() % 4 != 0) return std::nullopt;
-    if (text.empty()) return std::string();
-    std::string bytes(text.size() / 4 * 3, '\0');
-    const int size = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()), raw(text),
-                                     static_cast<int>(text.size()));
-    // OpenSSL also accepts surrounding blanks, padding anywhere, and other padding bits.
-    if (static_cast<std::size_t>(size) != bytes.size()) return std::nullopt;
-    const std::size_t padding = text.ends_with("==") ? 2 : (text.ends_with('=') ? 1 : 0);
-    bytes.resize(bytes.size() - padding);
-    const std::size_t last_group = text.size() - 4;
-    if (text.find('=') < last_group ||
-        base64(std::string_view(bytes).substr(last_group / 4 * 3)) != text.substr(last_group)) {
-        return std::nullopt;
-    }
+    std::string bytes(text.size(), '\0');
+    EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()), raw(text),
+                    static_cast<int>(text.size()));
+    bytes.resize(std::min(text.find('='), text.size()) * 3 / 4);
+    // OpenSSL accepts several spellings of the same bytes. This comparison also finds its errors.
+    if (base64(bytes) != text) return std::nullopt;
     return bytes;
 }
 
