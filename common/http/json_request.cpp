@@ -1,12 +1,12 @@
 #include "common/http/json_request.h"
 
 #include <algorithm>
-#include <array>
 #include <atomic>
 #include <mutex>
+#include <nlohmann/json.hpp>
 #include <string>
+#include <vector>
 
-#include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/http/invalid_field.h"
 #include "common/http/url.h"
@@ -30,58 +30,85 @@ constexpr std::uint64_t request_id_step = 0x9e3779b97f4a7c15ULL;
 std::atomic<std::uint64_t> next_request_id = 0;
 
 struct Extent {
-    std::size_t values = SIZE_MAX;  // members and list items; an empty object or list adds one
+    std::size_t values = SIZE_MAX;  // members and list items, at all levels
     std::size_t members = SIZE_MAX;
 };
 
-// Counts the punctuation outside strings. A callback of the parser could check the limits too, but
-// then the parser searches a whole list after each object in it. The depth has a limit because code
-// that walks a document is recursive.
-void check_extent(std::string_view text, Extent most) {
-    std::array<std::size_t, limits::max_json_depth + 1> members{};  // of the open objects
-    std::size_t depth = 0;
-    std::size_t values = 0;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        switch (text[i]) {
-            case '"':
-                for (++i; i < text.size() && text[i] != '"'; ++i) {
-                    if (text[i] == '\\') ++i;
-                }
-                break;
-            case '[':
-            case '{':
-                if (++depth == members.size()) throw bad_request("JSON is nested too deeply");
-                members[depth] = 0;
-                [[fallthrough]];
-            case ',':
-                if (++values <= most.values) break;
-                throw bad_request("JSON has more than " + std::to_string(most.values) + " values");
-            case ':':
-                if (++members[depth] <= most.members) break;
-                throw bad_request("a JSON object has more than " + std::to_string(most.members) +
-                                  " members");
-            case ']':
-            case '}':
-                if (depth > 0) --depth;
-                break;
-            default: break;
-        }
-    }
-}
+// A SAX handler that builds the document, and throws HTTPError at the first value above a limit.
+// A callback of json::parse() could check the limits too, but then the parser searches a whole list
+// after each object in it. The depth has a limit because code that walks a document is recursive.
+class LimitedDocument {
+  public:
+    using json = nlohmann::json;
 
-// Whether the parser would read an object or a list, which a byte order mark may precede.
-bool begins_structure(std::string_view body) {
-    const auto first = body.find_first_not_of(" \t\r\n\xef\xbb\xbf");
-    return first != std::string_view::npos && (body[first] == '{' || body[first] == '[');
-}
+    LimitedDocument(json& root, Extent most) : root_(root), most_(most) {}
+
+    bool null() { return add(nullptr); }
+    bool boolean(bool value) { return add(value); }
+    bool number_integer(std::int64_t value) { return add(value); }
+    bool number_unsigned(std::uint64_t value) { return add(value); }
+    bool number_float(double value, const std::string&) { return add(value); }
+    bool string(const std::string& value) { return add(value); }
+    bool start_array(std::size_t) { return open(json::value_t::array); }
+    bool start_object(std::size_t) { return open(json::value_t::object); }
+    bool end_array() { return close(); }
+    bool end_object() { return close(); }
+    bool key(const std::string& name) {
+        if (++open_.back().members > most_.members) {
+            throw bad_request("a JSON object has more than " + std::to_string(most_.members) +
+                              " members");
+        }
+        member_ = &(*open_.back().value)[name];
+        return true;
+    }
+    static bool binary(const json::binary_t&) { return false; }
+    static bool parse_error(std::size_t, const std::string&, const json::exception&) {
+        return false;
+    }
+
+  private:
+    struct Structure {
+        json* value = nullptr;
+        std::size_t members = 0;
+    };
+
+    json& next_place() {
+        if (open_.empty()) return root_;
+        if (++values_ > most_.values) {
+            throw bad_request("JSON has more than " + std::to_string(most_.values) + " values");
+        }
+        return open_.back().value->is_array() ? open_.back().value->emplace_back() : *member_;
+    }
+    bool add(json value) {
+        next_place().swap(value);
+        return true;
+    }
+    bool open(json::value_t type) {
+        if (open_.size() == limits::max_json_depth) throw bad_request("JSON is nested too deeply");
+        open_.push_back({&(next_place() = type)});
+        return true;
+    }
+    bool close() {
+        open_.pop_back();
+        return true;
+    }
+
+    json& root_;
+    const Extent most_;
+    std::vector<Structure> open_;  // the innermost one is last
+    json* member_ = nullptr;       // the value of the last key
+    std::size_t values_ = 0;
+};
 
 // The result is discarded if the body is not JSON.
 nlohmann::json parse_body(const std::string& body, Extent most) {
     if (body.find_first_not_of(" \t\r\n") == std::string::npos) return nlohmann::json::object();
     // The parser would take a NUL for the end of the text.
     if (body.find('\0') != std::string::npos) return nlohmann::json::value_t::discarded;
-    if (begins_structure(body)) check_extent(body, most);
-    return try_parse_json(body);
+    nlohmann::json value;
+    LimitedDocument handler(value, most);
+    if (!nlohmann::json::sax_parse(body, &handler)) return nlohmann::json::value_t::discarded;
+    return value;
 }
 
 }  // namespace
@@ -215,9 +242,14 @@ void JSONRequest::reuse(const std::shared_ptr<const ParsedBody>& parsed) {
 
 void limit_json_values(const JSONRequest& request) {
     const std::string& body = request.body();
-    if (body.size() > limits::max_json_members && begins_structure(body)) {
-        check_extent(body, {limits::max_usual_json_values, limits::max_json_members});
-    }
+    if (body.size() <= limits::max_json_members) return;
+    auto value = parse_body(body, {limits::max_usual_json_values, limits::max_json_members});
+    const auto parsed = request.long_body();
+    if (parsed == nullptr) return;
+    const std::lock_guard lock(parsed->mutex);
+    if (parsed->value) return;
+    parsed->value.emplace(std::move(value));
+    parsed->text = body;
 }
 
 void require_from_service(const JSONRequest& request) {

@@ -100,7 +100,7 @@ TEST_CASE("64 levels are accepted and 65 refused") {
     CHECK(outcome(nested(limit, "{}")) == too_deep);
     CHECK(outcome(repeated(R"({"a":)", limit) + "1" + repeated("}", limit)).front() == '{');
     CHECK(outcome(repeated(R"({"a":)", limit + 1) + "1" + repeated("}", limit + 1)) == too_deep);
-    // Refused before parsing, so the rest may be missing.
+    // Refused at the first level too many, so the rest may be missing.
     CHECK(outcome("{\"a\":" + repeated("[", 500'000)) == too_deep);
     CHECK(outcome(repeated("[", 500'000)) == too_deep);
 }
