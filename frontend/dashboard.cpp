@@ -14,7 +14,7 @@ namespace {
 
 using nlohmann::json;
 
-// The folder to which scripts/cmake/bundle.cmake writes the files whose names contain a hash.
+// The folder to which scripts/bundle_dashboard.py writes the files whose names contain a hash.
 constexpr std::string_view hashed_folder = "/assets/";
 
 Catalogue texts_in(const StaticFiles& files, std::string_view folder) {

@@ -5,7 +5,7 @@
 namespace gavel::frontend {
 
 namespace manual {
-const EmbeddedFiles& embedded_files();  // from scripts/cmake/manual.cmake
+const EmbeddedFiles& embedded_files();  // from scripts/render_manual.py
 }
 
 const StaticFile* Manual::find(std::string_view path) {

@@ -14,6 +14,26 @@ function(gavel_embed name namespace directory)
   gavel_embedding_library(${name} ${source})
 endfunction()
 
+# A library with the files that a Python script generates from SOURCES. SCRIPT is its name in scripts/
+# and its arguments. The last argument is added here: the path of `folder` in the build directory.
+function(gavel_embed_generated name namespace folder)
+  cmake_parse_arguments(ARG "" "COMMENT" "SCRIPT;SOURCES" ${ARGN})
+  list(POP_FRONT ARG_SCRIPT script)
+  set(script ${PROJECT_SOURCE_DIR}/scripts/${script})
+  set(folder ${CMAKE_CURRENT_BINARY_DIR}/${folder})
+  set(source ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
+  # A deleted source changes this list, so the script runs again.
+  set(list ${CMAKE_CURRENT_BINARY_DIR}/${name}_sources.txt)
+  file(CONFIGURE OUTPUT ${list} CONTENT "${ARG_SOURCES}")
+  add_custom_command(OUTPUT ${source} DEPENDS ${script} ${ARG_SOURCES} ${list}
+    COMMAND ${CMAKE_COMMAND} -E rm -rf ${folder}
+    COMMAND ${Python3_EXECUTABLE} ${script} ${ARG_SCRIPT} ${folder}
+    COMMAND ${CMAKE_COMMAND} -DSOURCE=${source} -DNAMESPACE=${namespace} -DFOLDER=${folder}
+            -P ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/embed_folder.cmake
+    COMMENT ${ARG_COMMENT} VERBATIM)
+  gavel_embedding_library(${name} ${source})
+endfunction()
+
 # Writes the source file for the further arguments, which are paths within the directory.
 function(gavel_write_embedding source NAMESPACE directory)
   get_filename_component(name ${source} NAME_WE)
