@@ -1,21 +1,63 @@
 #include "services/auction/api/auction_handler.h"
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <utility>
 #include <vector>
 
 #include "services/auction/api/answers.h"
-#include "services/auction/api/handlers.h"
-#include "services/auction/api/log/outage_handler.h"
-#include "services/auction/api/mails/handlers.h"
-#include "services/auction/api/settings/house_setup_handler.h"
-#include "services/auction/api/settings/repository_handler.h"
 #include "services/contract/api/unknown_names.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {
+
+// The handlers of each subject. Each of these functions is defined in the source file of its name.
+
+// lots/
+MakeHandler auctions_handler, reserves_handler, settlement_handler, images_handler;
+// bids/
+MakeHandler bids_handler, live_handler, receipts_handler;
+// sales/
+MakeHandler sales_handler, open_work_handler;
+// items/
+MakeHandler items_handler;
+// tickets/
+MakeHandler seats_handler, door_handler;
+// guests/
+MakeHandler guests_handler;
+// accounts/
+MakeHandler accounts_handler, people_handler, codes_handler;
+// invoices/
+MakeHandler invoices_handler;
+// payments/
+MakeHandler payments_handler;
+// cards/
+MakeHandler cards_handler, card_payments_handler, saved_card_handler, charges_handler;
+// gifts/
+MakeHandler gifts_handler;
+// mails/
+MakeHandler announcements_handler, mail_facts_handler;
+// settings/
+MakeHandler settings_handler, house_setup_handler, repository_handler;
+// transactions/
+MakeHandler transactions_handler;
+// log/
+MakeHandler log_handler, attachments_handler, requests_handler, outage_handler, restore_handler;
+
 namespace {
+
+// If two routes match a request, the earlier one answers it.
+constexpr std::array handler_makers{
+    auctions_handler,     reserves_handler, settlement_handler,  images_handler,
+    bids_handler,         live_handler,     receipts_handler,    sales_handler,
+    open_work_handler,    items_handler,    seats_handler,       door_handler,
+    guests_handler,       accounts_handler, people_handler,      codes_handler,
+    invoices_handler,     payments_handler, cards_handler,       card_payments_handler,
+    saved_card_handler,   charges_handler,  gifts_handler,       announcements_handler,
+    mail_facts_handler,   settings_handler, house_setup_handler, repository_handler,
+    transactions_handler, log_handler,      attachments_handler, requests_handler,
+    outage_handler,       restore_handler};
 
 bool checks_own_body(const api::Operation& operation) {
     // A usual bid is read without a JSON document. For accounts, the gateway composes other bodies.
@@ -63,44 +105,14 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
       image_library_(attachments, max_image_bytes),
       submitter_(house_, image_library_, mode),
       courier_(house_, people_, stripe) {
-    add(auctions_handler(submitter_));
-    add(bids_handler(submitter_));
-    add(receipts_handler(submitter_));
-    add(live_handler(submitter_));
-    add(sales_handler(submitter_, people_, courier_));
-    add(items_handler(submitter_, courier_));
-    add(guests_handler(submitter_, people_));
-    add(seats_handler(submitter_, people_));
-    add(door_handler(submitter_, people_));
-    add(open_work_handler(submitter_.house(), people_, courier_));
-    add(reserves_handler(submitter_.house()));
-    add(settlement_handler(submitter_));
-    add(transactions_handler(submitter_, router()));
-    add(settings_handler(submitter_));
-    add(announcements_handler(submitter_, people_));
-    add(mail_facts_handler(house_));
-    add(requests_handler(submitter_));
-    add(house_setup_handler(attachments, people_));
-    add(outage_handler(submitter_));
-    add(repository_handler(attachments.house()));
-    add(accounts_handler(submitter_, people_));
-    add(codes_handler(house_));
-    add(images_handler(submitter_, image_library_));
-    add(people_handler(submitter_, attachments, people_));
-    add(invoices_handler(submitter_, attachments, people_, courier_));
-    add(cards_handler(submitter_, courier_));
-    add(restore_handler(submitter_, courier_));
-    add(saved_card_handler(submitter_, people_, courier_));
-    add(charges_handler(submitter_, people_, courier_));
-    add(attachments_handler(attachments));
-    add(log_handler(house_));
+    const SubjectHandler::Parts parts{submitter_, image_library_, people_, courier_, router()};
+    for (MakeHandler* const make : handler_makers) {
+        handlers_.push_back(make(parts));
+        router().include(handlers_.back()->router(),
+                         std::bind_front(&AuctionHandler::read_archived, this));
+    }
     check_names(router());
     add_health_routes();
-}
-
-void AuctionHandler::add(std::unique_ptr<JSONRequestHandler> resource) {
-    router().include(resource->router(), std::bind_front(&AuctionHandler::read_archived, this));
-    resources_.push_back(std::move(resource));
 }
 
 void AuctionHandler::read_archived(const JSONRequest& request, const Responder& respond,

@@ -6,13 +6,11 @@
 
 #include "common/http/json_request_handler.h"
 #include "common/metrics/metrics_page.h"
-#include "services/auction/api/submitter.h"
-#include "services/auction/attachments/people.h"
-#include "services/auction/cards/card_courier.h"
+#include "services/auction/api/subject_handler.h"
 
 namespace gavel::auction {
 
-// The auction service over HTTP: one router with the routes of all resources (handlers.h).
+// The auction service over HTTP: one router with the routes of all subjects (README.md).
 // Loop thread only. Borrows the attachments and their house.
 class AuctionHandler : public JSONRequestHandler {
   public:
@@ -27,7 +25,6 @@ class AuctionHandler : public JSONRequestHandler {
     void set_name_check(NameCheck check) { submitter_.set_name_check(std::move(check)); }
 
   private:
-    void add(std::unique_ptr<JSONRequestHandler> resource);
     // First reads the auction in the path into memory, if it has left the book.
     void read_archived(const JSONRequest& request, const Responder& respond,
                        const Router::Route& next) const;
@@ -37,7 +34,7 @@ class AuctionHandler : public JSONRequestHandler {
     Submitter submitter_;
     People people_{image_library_.attachments()};
     CardCourier courier_;
-    std::vector<std::unique_ptr<JSONRequestHandler>> resources_;
+    std::vector<std::unique_ptr<SubjectHandler>> handlers_;
 };
 
 }  // namespace gavel::auction

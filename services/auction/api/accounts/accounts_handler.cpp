@@ -19,10 +19,10 @@
 #include "services/auction/api/bids/secret_bids.h"
 #include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/guests/guest_json.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/object_response.h"
 #include "services/auction/api/settings/house_profile.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/lot_json/sale_input.h"
 #include "services/contract/fields.h"
@@ -182,13 +182,12 @@ std::vector<AccountNumber> numbers_from(AccountNumber first, std::size_t count) 
     return numbers;
 }
 
-class AccountsHandler : public JSONRequestHandler {
+// The routes for accounts and credentials, which only other services may call. Requests and answers
+// have the SHA-256 of a credential, never the secret. Only the owner of the log answers, since
+// other nodes may not know yet that a credential was revoked.
+class AccountsHandler : public SubjectHandler {
   public:
-    AccountsHandler(Submitter& submitter, People& people)
-        : JSONRequestHandler("auction_service"),
-          house_(submitter.house()),
-          submitter_(submitter),
-          people_(people) {
+    explicit AccountsHandler(const Parts& parts) : SubjectHandler(parts) {
         route("GET", "/caller", internal(AnsweredBy::leader), &AccountsHandler::get_caller);
         route("GET", "/caller/last_known", internal(AnsweredBy::any_node),
               &AccountsHandler::get_last_known_caller);
@@ -225,9 +224,9 @@ class AccountsHandler : public JSONRequestHandler {
                         {{"Retry-After", "1"}});
     }
 
-    CallingAccount caller_of(const JSONRequest& request) const {
+    CallingAccount checked_caller(const JSONRequest& request) const {
         check(request);
-        return find_account(request.caller(), accounts(), house_.clock().now_us());
+        return caller_of(request);
     }
 
     // Throws HTTPError 404 for another number than that of an account.
@@ -240,8 +239,6 @@ class AccountsHandler : public JSONRequestHandler {
     }
 
     // ---- Reading --------------------------------------------------------------------------------
-
-    const AuctionBook& book() const { return house_.live().book(); }
 
     // Adds the members of the account's JSON object, except its number.
     void add_members(JSONMembers& members, AccountNumber number, Role role,
@@ -323,7 +320,7 @@ class AccountsHandler : public JSONRequestHandler {
     }
 
     Response get_caller(const JSONRequest& request) {
-        const CallingAccount caller = caller_of(request);
+        const CallingAccount caller = checked_caller(request);
         std::string body;
         append_caller(body, caller, request.query("bids") != "0");
         Response answer = JSONResponse::rendered(200, std::move(body));
@@ -334,8 +331,7 @@ class AccountsHandler : public JSONRequestHandler {
     // From this node's accounts, which may be out of date. It opens only the state of the servers.
     Response get_last_known_caller(const JSONRequest& request) {
         require_from_service(request);
-        const CallingAccount caller =
-            find_account(request.caller(), accounts(), house_.clock().now_us());
+        const CallingAccount caller = caller_of(request);
         return object_response(200, [&](JSONObject& out) {
             if (caller.role) out.text("role", to_string(*caller.role));
             out.text("state", to_string(caller.state));
@@ -354,7 +350,7 @@ class AccountsHandler : public JSONRequestHandler {
     }
 
     Response list_accounts(const JSONRequest& request) {
-        const CallingAccount caller = caller_of(request);
+        const CallingAccount caller = checked_caller(request);
         require(submitter_.mode(), Right::desk, caller, Relation::other);
         const AccountNumber last = accounts().last();
         const auto page = [&](const std::vector<AccountNumber>& numbers, const std::string& next) {
@@ -384,7 +380,7 @@ class AccountsHandler : public JSONRequestHandler {
 
     // With `?business=1` the answer has `has_open_business`.
     Task<Response> get_account(JSONRequest request) {
-        const CallingAccount caller = caller_of(request);
+        const CallingAccount caller = checked_caller(request);
         const AccountNumber number = number_in_path(request);
         const bool is_own = number == caller.number;
         require(submitter_.mode(),
@@ -401,7 +397,7 @@ class AccountsHandler : public JSONRequestHandler {
     }
 
     Task<Response> get_unsettled(const JSONRequest& request) {
-        const CallingAccount caller = caller_of(request);
+        const CallingAccount caller = checked_caller(request);
         const AccountNumber number = number_in_path(request);
         require(submitter_.mode(), Right::credentials, caller,
                 number == caller.number ? Relation::self : Relation::other);
@@ -411,7 +407,7 @@ class AccountsHandler : public JSONRequestHandler {
     // Those of house_account are the links that create accounts, and those to accounts of the
     // staff. Clerks get the links that they could have made. `?kind=` selects one kind.
     Response list_credentials(const JSONRequest& request) {
-        const CallingAccount caller = caller_of(request);
+        const CallingAccount caller = checked_caller(request);
         const auto number = read_account_query(request, accounts().last()).value_or(caller.number);
         const bool by_clerk = caller.role == Role::clerk && number == house_account;
         require(submitter_.mode(), by_clerk ? Right::desk : Right::credentials, caller,
@@ -504,7 +500,7 @@ class AccountsHandler : public JSONRequestHandler {
     }
 
     Task<Response> set_account(JSONRequest request) {
-        const CallingAccount caller = caller_of(request);
+        const CallingAccount caller = checked_caller(request);
         const json& object = request.object();
         SetAccount change{number_in_path(request)};
         if (const auto role = Fields(object).find("role")) change.role = read_role(*role);
@@ -557,7 +553,7 @@ class AccountsHandler : public JSONRequestHandler {
     }
 
     Task<Response> merge_account(JSONRequest request) {
-        const CallingAccount caller = caller_of(request);
+        const CallingAccount caller = checked_caller(request);
         require(submitter_.mode(), Right::desk, caller, Relation::other);
         const AccountNumber number = number_in_path(request);
         const auto into = account_in_json(request.object().value("into", json()));
@@ -626,7 +622,7 @@ class AccountsHandler : public JSONRequestHandler {
     }
 
     void add_credential(const JSONRequest& request, const Responder& respond) {
-        const CallingAccount caller = caller_of(request);
+        const CallingAccount caller = checked_caller(request);
         const json& object = request.object();
         AddCredential add;
         add.sha256 = digest_member(object, "sha256");
@@ -723,23 +719,19 @@ class AccountsHandler : public JSONRequestHandler {
         const Render answer = on_success(render);
         // Anybody can send such requests, so those without effect must not fill the log.
         if (auto known = accounts().known_outcome(redeem, house_.clock().now_us())) {
-            known->index = house_.live().book().last_index();
+            known->index = book().last_index();
             return respond(answer(*known));
         }
         submitter_.submit(request, redeem, answer, respond);
     }
 
-    const AccountTable& accounts() const { return house_.live().book().accounts(); }
-
-    AuctionHouse& house_;
-    Submitter& submitter_;
-    People& people_;
+    const AccountTable& accounts() const { return book().accounts(); }
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> accounts_handler(Submitter& submitter, People& people) {
-    return std::make_unique<AccountsHandler>(submitter, people);
+std::unique_ptr<SubjectHandler> accounts_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<AccountsHandler>(parts);
 }
 
 }  // namespace gavel::auction

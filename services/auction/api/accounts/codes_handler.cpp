@@ -8,7 +8,7 @@
 #include "common/http/json_request.h"
 #include "services/auction/api/accounts/code_table.h"
 #include "services/auction/api/answers.h"
-#include "services/auction/api/handlers.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/notice.h"
@@ -16,10 +16,15 @@
 namespace gavel::auction {
 namespace {
 
-class CodesHandler : public JSONRequestHandler {
+// The codes in sign-in mails (accounts/code_table.h), for the accounts services. The owner of the
+// log answers from its memory, and appends nothing.
+//
+//     POST /codes          {mailbox, account, link} gives {challenge, code}, or {} if only the link
+//                          works. `code` is "" for the staff, and if `link` is ""
+//     POST /codes/check    {challenge, code} gives {link}; 401 wrong_code, 410 link_only
+class CodesHandler : public SubjectHandler {
   public:
-    explicit CodesHandler(AuctionHouse& house)
-        : JSONRequestHandler("auction_service"), house_(house) {
+    explicit CodesHandler(const Parts& parts) : SubjectHandler(parts) {
         route("POST", "/codes", internal(AnsweredBy::confirmed_leader), &CodesHandler::add);
         route("POST", "/codes/check", internal(AnsweredBy::confirmed_leader), &CodesHandler::check);
         router().decorate_all([this](const JSONRequest& request, const Responder& respond,
@@ -38,7 +43,7 @@ class CodesHandler : public JSONRequestHandler {
         const AuctionHouse::EpochStart& start = house_.epoch_start();
         if (epoch_index_ == start.index) return codes_;
         epoch_index_ = start.index;
-        const auto& settings = house_.live().book().settings().all();
+        const auto& settings = book().settings().all();
         const auto outbox = settings.find(mail_outbox_setting);
         const bool has_lost_counts = outbox != settings.end() && outbox->second.since < start.index;
         codes_ = has_lost_counts ? CodeTable(start.applied_us) : CodeTable();
@@ -56,7 +61,7 @@ class CodesHandler : public JSONRequestHandler {
     bool is_of_staff(const nlohmann::json& object) const {
         const AccountNumber number =
             account_in_json(object.value("account", nlohmann::json())).value_or(house_account);
-        const AccountTable& accounts = house_.live().book().accounts();
+        const AccountTable& accounts = book().accounts();
         const Account* const account = accounts.find(accounts.holder_of(number));
         return number != house_account && account != nullptr && is_staff(account->rights.role);
     }
@@ -86,15 +91,14 @@ class CodesHandler : public JSONRequestHandler {
         throw HTTPError({410, "link_only"}, link_only_message);
     }
 
-    AuctionHouse& house_;
     std::optional<std::uint64_t> epoch_index_;  // EpochStart::index of the table's epoch
     CodeTable codes_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> codes_handler(AuctionHouse& house) {
-    return std::make_unique<CodesHandler>(house);
+std::unique_ptr<SubjectHandler> codes_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<CodesHandler>(parts);
 }
 
 }  // namespace gavel::auction

@@ -6,8 +6,8 @@
 #include "common/http/json_request.h"
 #include "common/http/piece_stream.h"
 #include "services/auction/api/answers.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/settings/house_profile.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/api/tickets/companion_erasure.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/guests/in_sale.h"
@@ -18,14 +18,23 @@
 namespace gavel::auction {
 namespace {
 
-class PeopleHandler : public JSONRequestHandler {
+// The people behind accounts (attachments/people.h), for other services. The owner of the log
+// answers. An answer about one of them is {account, person, record, revocations, generation, role}.
+//
+//     GET /people?numbers=1,2      {people: {1: {name, email, quiet}}}; with `public=1` only those
+//                                  who have bid or sold
+//     GET /people/N                401 if the request has a credential that has ended
+//     POST /people/find            {identity}; {account: null} if it is nobody's
+//     POST /people                 {identity, patch}: finds the identity's account, or creates one
+//     PATCH /people/N              {patch, if_record?, if_revocations?}
+//     DELETE /people/N             204 once this node has erased the record of a deleted account
+//     POST /people/N/links         {link, cookie, revocations, lifetime_us}: uses a mailed link
+//     GET /people/records          all records, for backups
+//     GET /people/state            {can_store, awaits_older}, during an upgrade from release 0.2
+//     POST /people/older           {people: {1: {…}}} from its file; without people: that was all
+class PeopleHandler : public SubjectHandler {
   public:
-    PeopleHandler(Submitter& submitter, Attachments& attachments, People& people)
-        : JSONRequestHandler("auction_service"),
-          house_(submitter.house()),
-          submitter_(submitter),
-          attachments_(attachments),
-          people_(people) {
+    explicit PeopleHandler(const Parts& parts) : SubjectHandler(parts) {
         route("GET", "/people", internal(AnsweredBy::confirmed_leader), &PeopleHandler::list);
         route("POST", "/people", internal(AnsweredBy::confirmed_leader), &PeopleHandler::sign_up);
         route("GET", "/people/state", internal(AnsweredBy::confirmed_leader),
@@ -62,8 +71,6 @@ class PeopleHandler : public JSONRequestHandler {
         if (missing != SubmitError::none) return respond(answer_for(missing));
         next.answer(request, respond);
     }
-
-    const AuctionBook& book() const { return house_.live().book(); }
 
     AccountNumber account_in(const JSONRequest& request) const {
         const auto number = parse_id(request.path_parameter("account"));
@@ -286,18 +293,12 @@ class PeopleHandler : public JSONRequestHandler {
         if (const auto known = book().accounts().known_outcome(use)) return respond(render(*known));
         submitter_.submit({.is_house = true}, nullptr, use, render, respond);
     }
-
-    AuctionHouse& house_;
-    Submitter& submitter_;
-    Attachments& attachments_;
-    People& people_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> people_handler(Submitter& submitter, Attachments& attachments,
-                                                   People& people) {
-    return std::make_unique<PeopleHandler>(submitter, attachments, people);
+std::unique_ptr<SubjectHandler> people_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<PeopleHandler>(parts);
 }
 
 }  // namespace gavel::auction

@@ -4,7 +4,7 @@
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/bids/ceiling.h"
-#include "services/auction/api/handlers.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/contract/api/unknown_names.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"
@@ -53,10 +53,10 @@ BulkItem read_item(const nlohmann::json& item, const Caller& caller, PlaceBids& 
     return read;
 }
 
-class BidsHandler : public JSONRequestHandler {
+// Bids, purchases and retractions.
+class BidsHandler : public SubjectHandler {
   public:
-    explicit BidsHandler(Submitter& submitter)
-        : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
+    explicit BidsHandler(const Parts& parts) : SubjectHandler(parts) {
         route("POST", "/auctions/<auction_id>/bid", internal(AnsweredBy::leader),
               &BidsHandler::place_bid);
         route("POST", "/auctions/<auction_id>/bids/bulk", internal(AnsweredBy::leader),
@@ -102,15 +102,12 @@ class BidsHandler : public JSONRequestHandler {
         submitter_.submit(request, std::move(bids), submitter_.render_auction(request, 200),
                           respond);
     }
-
-    AuctionHouse& house_;
-    Submitter& submitter_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> bids_handler(Submitter& submitter) {
-    return std::make_unique<BidsHandler>(submitter);
+std::unique_ptr<SubjectHandler> bids_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<BidsHandler>(parts);
 }
 
 }  // namespace gavel::auction

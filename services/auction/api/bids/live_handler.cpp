@@ -2,17 +2,17 @@
 
 #include "common/base/json_writer.h"
 #include "services/auction/api/answers.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/object_response.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/lot_json/live_json.h"
 
 namespace gavel::auction {
 namespace {
 
-class LiveHandler : public JSONRequestHandler {
+// The acts of a live sale's clerk, and the bids that came after the hammer.
+class LiveHandler : public SubjectHandler {
   public:
-    explicit LiveHandler(Submitter& submitter)
-        : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
+    explicit LiveHandler(const Parts& parts) : SubjectHandler(parts) {
         route("POST", "/auctions/<auction_id>/live", internal(AnsweredBy::leader),
               &LiveHandler::take_act);
         route("GET", "/auctions/<auction_id>/live", internal(AnsweredBy::leader),
@@ -52,8 +52,7 @@ class LiveHandler : public JSONRequestHandler {
     }
 
     Response read_late_bid(const JSONRequest& request) {
-        const CallingAccount caller = find_account(
-            request.caller(), house_.live().book().accounts(), house_.clock().now_us());
+        const CallingAccount caller = caller_of(request);
         require(AccessMode::accounts, Right::desk, caller, Relation::nobody);
         const Auction* const auction = house_.live().find(auction_id_of(request));
         if (auction == nullptr) throw HTTPError(404, "auction not found");
@@ -65,15 +64,12 @@ class LiveHandler : public JSONRequestHandler {
             bid.money("amount", late->amount);
         });
     }
-
-    AuctionHouse& house_;
-    Submitter& submitter_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> live_handler(Submitter& submitter) {
-    return std::make_unique<LiveHandler>(submitter);
+std::unique_ptr<SubjectHandler> live_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<LiveHandler>(parts);
 }
 
 }  // namespace gavel::auction

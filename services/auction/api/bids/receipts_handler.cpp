@@ -5,10 +5,10 @@
 #include "common/base/signature.h"
 #include "common/http/server/client_limits.h"
 #include "services/auction/api/answers.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/idempotency.h"
 #include "services/auction/api/object_response.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/proofs/bid_receipt.h"
 #include "services/auction/proofs/receipt_writer.h"
 
@@ -17,10 +17,10 @@ namespace {
 
 constexpr std::int64_t pause_between_pieces_ms = 1;
 
-class ReceiptsHandler : public JSONRequestHandler {
+// Signed bid receipts, and the keys that sign them.
+class ReceiptsHandler : public SubjectHandler {
   public:
-    explicit ReceiptsHandler(Submitter& submitter)
-        : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
+    explicit ReceiptsHandler(const Parts& parts) : SubjectHandler(parts) {
         route("GET", "/auctions/<auction_id>/receipt", internal(AnsweredBy::leader),
               &ReceiptsHandler::read_receipt);
         route("GET", "/log/keys", internal(AnsweredBy::any_node), &ReceiptsHandler::list_keys);
@@ -28,8 +28,6 @@ class ReceiptsHandler : public JSONRequestHandler {
     }
 
   private:
-    const AuctionBook& book() const { return house_.live().book(); }
-
     // ---- Keys -----------------------------------------------------------------------------------
 
     Response keys_response(int status) const {
@@ -91,8 +89,7 @@ class ReceiptsHandler : public JSONRequestHandler {
 
     Task<Response> read_receipt(JSONRequest request) {
         require_caught_up(house_);
-        const CallingAccount caller =
-            find_account(request.caller(), book().accounts(), house_.clock().now_us());
+        const CallingAccount caller = caller_of(request);
         std::vector<std::string> names = names_of(caller, request);
         const AuctionId id = auction_id_of(request);
         name_account(caller, request);
@@ -136,15 +133,13 @@ class ReceiptsHandler : public JSONRequestHandler {
         co_return JSONResponse::rendered(200, signed_receipt(writer.statement(), key));
     }
 
-    AuctionHouse& house_;
-    Submitter& submitter_;
     FairShare drafts_{limits::max_long_responses};
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> receipts_handler(Submitter& submitter) {
-    return std::make_unique<ReceiptsHandler>(submitter);
+std::unique_ptr<SubjectHandler> receipts_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<ReceiptsHandler>(parts);
 }
 
 }  // namespace gavel::auction

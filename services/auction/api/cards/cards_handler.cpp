@@ -7,8 +7,8 @@
 #include "services/auction/api/cards/card_requests.h"
 #include "services/auction/api/cards/found_json.h"
 #include "services/auction/api/cards/saved_card_json.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/object_response.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/book/decisions/restores.h"
 #include "services/auction/lot_json/fees_json.h"
 #include "services/contract/fields.h"
@@ -36,13 +36,10 @@ void append_unassigned(std::string& out, const CardCase& one, const Currency& cu
     if (cards.found_with(one.payment) != nullptr) object.flag("found", true);
 }
 
-class CardsHandler : public JSONRequestHandler {
+// The status of card payments, and its test.
+class CardsHandler : public SubjectHandler {
   public:
-    CardsHandler(Submitter& submitter, CardCourier& courier)
-        : JSONRequestHandler("auction_service"),
-          house_(submitter.house()),
-          submitter_(submitter),
-          courier_(courier) {
+    explicit CardsHandler(const Parts& parts) : SubjectHandler(parts) {
         route("GET", "/cards", internal(AnsweredBy::confirmed_leader), &CardsHandler::read_status);
         route("POST", "/cards/test", internal(AnsweredBy::confirmed_leader), &CardsHandler::test);
         route("GET", "/cards/found", internal(AnsweredBy::confirmed_leader),
@@ -55,8 +52,7 @@ class CardsHandler : public JSONRequestHandler {
 
   private:
     CallingAccount active_staff_in(const JSONRequest& request) const {
-        const CallingAccount caller = find_account(
-            request.caller(), house_.live().book().accounts(), house_.clock().now_us());
+        const CallingAccount caller = caller_of(request);
         if (!caller.role) throw unauthorized(account_needed_message);
         if (is_active_staff(caller)) return caller;
         throw HTTPError(403, "the status of cards is for the staff", account_headers(caller));
@@ -65,7 +61,7 @@ class CardsHandler : public JSONRequestHandler {
     Response status() const {
         constexpr std::array tests = {"none", "running", "passed", "failed"};
         const CardStatus state = courier_.status();
-        const CardTable& cards = house_.live().book().billing().cards();
+        const CardTable& cards = book().billing().cards();
         return object_response(200, [&](JSONObject& out) {
             out.flag("enabled", courier_.is_on());
             out.flag("test_mode", courier_.is_on() && !courier_.settings().is_live());
@@ -104,7 +100,7 @@ class CardsHandler : public JSONRequestHandler {
     }
 
     Response found(ListPage page = {}) const {
-        return page.answer(found_at_stripe_json(house_.live().book(), courier_, page));
+        return page.answer(found_at_stripe_json(book(), courier_, page));
     }
 
     Response read_found(const JSONRequest& request) {
@@ -116,7 +112,7 @@ class CardsHandler : public JSONRequestHandler {
     // name.
     Task<Response> read_payer(JSONRequest request) {
         require(AccessMode::accounts, Right::desk, active_staff_in(request), Relation::nobody);
-        const CardTable& cards = house_.live().book().billing().cards();
+        const CardTable& cards = book().billing().cards();
         const std::string id(request.path_parameter("payment"));
         const FoundMoney* const payment = cards.found_with(id);
         if (payment == nullptr || cards.unassigned(id) == nullptr) {
@@ -153,16 +149,12 @@ class CardsHandler : public JSONRequestHandler {
         };
         submitter_.submit(request, assignment, render, respond);
     }
-
-    AuctionHouse& house_;
-    Submitter& submitter_;
-    CardCourier& courier_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> cards_handler(Submitter& submitter, CardCourier& courier) {
-    return std::make_unique<CardsHandler>(submitter, courier);
+std::unique_ptr<SubjectHandler> cards_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<CardsHandler>(parts);
 }
 
 }  // namespace gavel::auction

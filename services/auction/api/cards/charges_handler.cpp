@@ -8,8 +8,8 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/cards/card_requests.h"
 #include "services/auction/api/cards/saved_card_json.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/house_tasks.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/sums/positions.h"
@@ -219,15 +219,11 @@ class ChargeList {
     Units sum_ = 0;
 };
 
-class ChargesHandler : public JSONRequestHandler {
+// The charges of a sale's saved cards.
+class ChargesHandler : public SubjectHandler {
   public:
-    ChargesHandler(Submitter& submitter, People& people, CardCourier& courier)
-        : JSONRequestHandler("auction_service"),
-          house_(submitter.house()),
-          submitter_(submitter),
-          people_(people),
-          courier_(courier),
-          cards_(submitter, courier) {
+    explicit ChargesHandler(const Parts& parts)
+        : SubjectHandler(parts), cards_(submitter_, courier_) {
         const std::string all = "/sales/<sale_id>/charges";
         route("GET", all, internal(AnsweredBy::any_node), &ChargesHandler::list<false>);
         route("GET", all + "/preview", internal(AnsweredBy::any_node), &ChargesHandler::list<true>);
@@ -236,7 +232,6 @@ class ChargesHandler : public JSONRequestHandler {
     }
 
   private:
-    const AuctionBook& book() const { return house_.live().book(); }
     static SaleId sale_named(const JSONRequest& request) {
         if (const auto id = parse_id(request.path_parameter("sale_id"))) return *id;
         throw HTTPError(404, no_sale_message);
@@ -244,8 +239,7 @@ class ChargesHandler : public JSONRequestHandler {
 
     template <bool IsPreview>
     Task<Response> list(const JSONRequest& request) {
-        const CallingAccount caller =
-            find_account(request.caller(), book().accounts(), house_.clock().now_us());
+        const CallingAccount caller = caller_of(request);
         if (!is_active_staff(caller)) {
             require(AccessMode::accounts, Right::desk, caller, Relation::nobody);
         }
@@ -306,18 +300,13 @@ class ChargesHandler : public JSONRequestHandler {
         submitter_.submit(request, wish, render_count("given_up"), respond);
     }
 
-    AuctionHouse& house_;
-    Submitter& submitter_;
-    People& people_;
-    CardCourier& courier_;
     CardRequests cards_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> charges_handler(Submitter& submitter, People& people,
-                                                    CardCourier& courier) {
-    return std::make_unique<ChargesHandler>(submitter, people, courier);
+std::unique_ptr<SubjectHandler> charges_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<ChargesHandler>(parts);
 }
 
 }  // namespace gavel::auction

@@ -6,23 +6,19 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/cards/card_requests.h"
 #include "services/auction/api/cards/saved_card_json.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/object_response.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/book/billing/cards/saving.h"
 #include "services/contract/fields.h"
 
 namespace gavel::auction {
 namespace {
 
-class SavedCardHandler : public JSONRequestHandler {
+// A guest's own saved card, and her consents.
+class SavedCardHandler : public SubjectHandler {
   public:
-    SavedCardHandler(Submitter& submitter, People& people, CardCourier& courier)
-        : JSONRequestHandler("auction_service"),
-          house_(submitter.house()),
-          submitter_(submitter),
-          people_(people),
-          courier_(courier),
-          cards_(submitter, courier) {
+    explicit SavedCardHandler(const Parts& parts)
+        : SubjectHandler(parts), cards_(submitter_, courier_) {
         route("POST", "/me/card", internal(AnsweredBy::leader), &SavedCardHandler::save);
         route("DELETE", "/me/card", internal(AnsweredBy::leader), &SavedCardHandler::remove);
         route("POST", "/me/card/check", internal(AnsweredBy::confirmed_leader),
@@ -38,11 +34,8 @@ class SavedCardHandler : public JSONRequestHandler {
     }
 
   private:
-    const AuctionBook& book() const { return house_.live().book(); }
-
     CallingAccount account_in(const JSONRequest& request) const {
-        CallingAccount caller =
-            find_account(request.caller(), book().accounts(), house_.clock().now_us());
+        CallingAccount caller = caller_of(request);
         if (!caller.role) throw unauthorized(account_needed_message);
         if (caller.number != house_account) return caller;
         throw HTTPError(403,
@@ -124,18 +117,13 @@ class SavedCardHandler : public JSONRequestHandler {
         submitter_.submit(request, wish, render, respond);
     }
 
-    AuctionHouse& house_;
-    Submitter& submitter_;
-    People& people_;
-    CardCourier& courier_;
     CardRequests cards_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> saved_card_handler(Submitter& submitter, People& people,
-                                                       CardCourier& courier) {
-    return std::make_unique<SavedCardHandler>(submitter, people, courier);
+std::unique_ptr<SubjectHandler> saved_card_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<SavedCardHandler>(parts);
 }
 
 }  // namespace gavel::auction

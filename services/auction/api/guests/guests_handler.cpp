@@ -13,9 +13,9 @@
 #include "services/auction/api/guests/guest_json.h"
 #include "services/auction/api/guests/people_search.h"
 #include "services/auction/api/guests/sale_bidders.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/object_response.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/api/tickets/seat_view.h"
 #include "services/auction/book/guests/arrivals.h"
 #include "services/auction/book/guests/in_sale.h"
@@ -31,14 +31,10 @@ namespace {
 constexpr std::size_t compared_in_turn = 5'000;
 constexpr std::size_t read_in_turn = 200;
 
-class GuestsHandler : public JSONRequestHandler {
+// The guest list of a sale, and the paddles of its bidders.
+class GuestsHandler : public SubjectHandler {
   public:
-    GuestsHandler(Submitter& submitter, People& people)
-        : JSONRequestHandler("auction_service"),
-          house_(submitter.house()),
-          submitter_(submitter),
-          people_(people),
-          texts_(people) {
+    explicit GuestsHandler(const Parts& parts) : SubjectHandler(parts), texts_(people_) {
         const std::string all = "/sales/<sale_id>/guests";
         route("GET", all, internal(AnsweredBy::any_node), &GuestsHandler::list_guests);
         route("PATCH", all, internal(AnsweredBy::leader), &GuestsHandler::change_guests);
@@ -66,11 +62,7 @@ class GuestsHandler : public JSONRequestHandler {
         AccountNumber off_list = 0;
     };
 
-    const AuctionBook& book() const { return house_.live().book(); }
     const AccountTable& accounts() const { return book().accounts(); }
-    CallingAccount caller_of(const JSONRequest& request) const {
-        return find_account(request.caller(), accounts(), house_.clock().now_us());
-    }
     // Treats invalid credentials as an anonymous caller, so that a browser whose session has ended
     // still receives the public data.
     CallingAccount caller_or_nobody(const JSONRequest& request) const {
@@ -310,17 +302,14 @@ class GuestsHandler : public JSONRequestHandler {
                           render, respond);
     }
 
-    AuctionHouse& house_;
-    Submitter& submitter_;
-    People& people_;
     PeopleSearch texts_;
     SaleBidders bidders_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> guests_handler(Submitter& submitter, People& people) {
-    return std::make_unique<GuestsHandler>(submitter, people);
+std::unique_ptr<SubjectHandler> guests_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<GuestsHandler>(parts);
 }
 
 }  // namespace gavel::auction

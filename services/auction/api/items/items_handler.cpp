@@ -8,10 +8,10 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/cards/card_requests.h"
 #include "services/auction/api/cards/saved_card_json.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/items/item_json.h"
 #include "services/auction/api/object_response.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/book/billing/orders/unpaid_tickets.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/sums/purchases.h"
@@ -23,13 +23,11 @@
 namespace gavel::auction {
 namespace {
 
-class ItemsHandler : public JSONRequestHandler {
+// The items of a sale, and their orders.
+class ItemsHandler : public SubjectHandler {
   public:
-    ItemsHandler(Submitter& submitter, CardCourier& courier)
-        : JSONRequestHandler("auction_service"),
-          house_(submitter.house()),
-          submitter_(submitter),
-          cards_(submitter, courier) {
+    explicit ItemsHandler(const Parts& parts)
+        : SubjectHandler(parts), cards_(submitter_, courier_) {
         const std::string all = "/sales/<sale_id>/items";
         const std::string one = all + "/<item_id>";
         route("GET", all, internal(AnsweredBy::any_node), &ItemsHandler::list_items);
@@ -55,10 +53,6 @@ class ItemsHandler : public JSONRequestHandler {
     // The same for a purchase, given its first order and its total with tax.
     using ShowPurchase = std::function<void(JSONMembers&, const Sale&, OrderId, Units)>;
 
-    const AuctionBook& book() const { return house_.live().book(); }
-    CallingAccount caller_of(const JSONRequest& request) const {
-        return find_account(request.caller(), book().accounts(), house_.clock().now_us());
-    }
     bool is_by_staff(const JSONRequest& request) const {
         return is_active_staff(
             find_reader(request.caller(), book().accounts(), house_.clock().now_us()));
@@ -325,15 +319,13 @@ class ItemsHandler : public JSONRequestHandler {
         co_return JSONResponse(200, body);
     }
 
-    AuctionHouse& house_;
-    Submitter& submitter_;
     CardRequests cards_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> items_handler(Submitter& submitter, CardCourier& courier) {
-    return std::make_unique<ItemsHandler>(submitter, courier);
+std::unique_ptr<SubjectHandler> items_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<ItemsHandler>(parts);
 }
 
 }  // namespace gavel::auction

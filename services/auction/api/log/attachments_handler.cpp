@@ -2,16 +2,20 @@
 #include <memory>
 
 #include "common/http/json_request.h"
-#include "services/auction/api/handlers.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/contract/limits.h"
 
 namespace gavel::auction {
 namespace {
 
-class AttachmentsHandler : public JSONRequestHandler {
+// What nodes ask of each other, whichever leads:
+//
+//     PUT /attachments/records     stores the records in the body
+//     POST /attachments/records    the records with the hashes in the body
+//     POST /attachments/copy       204 once the node has fetched what it lacked
+class AttachmentsHandler : public SubjectHandler {
   public:
-    explicit AttachmentsHandler(Attachments& attachments)
-        : JSONRequestHandler("auction_service"), attachments_(attachments) {
+    explicit AttachmentsHandler(const Parts& parts) : SubjectHandler(parts) {
         route("PUT", "/attachments/records", internal(AnsweredBy::receiver),
               &AttachmentsHandler::add_copies);
         route("POST", "/attachments/records", internal(AnsweredBy::receiver),
@@ -59,14 +63,12 @@ class AttachmentsHandler : public JSONRequestHandler {
         attachments_.house().scheduler().call_after_ms(patience_ms, [answer] { answer(false); });
         attachments_.copy_all(answer);
     }
-
-    Attachments& attachments_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> attachments_handler(Attachments& attachments) {
-    return std::make_unique<AttachmentsHandler>(attachments);
+std::unique_ptr<SubjectHandler> attachments_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<AttachmentsHandler>(parts);
 }
 
 }  // namespace gavel::auction

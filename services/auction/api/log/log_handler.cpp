@@ -9,8 +9,8 @@
 #include "common/http/piece_stream.h"
 #include "common/http/server/client_limits.h"
 #include "services/auction/api/answers.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/idempotency.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/book/journal/journal.h"
 #include "services/auction/proofs/proof.h"
 #include "services/contract/feed_parts.h"
@@ -19,10 +19,11 @@
 namespace gavel::auction {
 namespace {
 
-class LogHandler : public JSONRequestHandler {
+// What others read from the log: proofs and heads for everybody who checks an auction, events and
+// auctions for the services that follow the log, and the archive for other nodes.
+class LogHandler : public SubjectHandler {
   public:
-    explicit LogHandler(AuctionHouse& house)
-        : JSONRequestHandler("auction_service"), house_(house) {
+    explicit LogHandler(const Parts& parts) : SubjectHandler(parts) {
         route("GET", "/auctions/<auction_id>/proof", internal(AnsweredBy::any_node),
               &LogHandler::read_proof);
         route("GET", "/log/head", internal(AnsweredBy::any_node), &LogHandler::read_heads);
@@ -257,15 +258,14 @@ class LogHandler : public JSONRequestHandler {
             });
     }
 
-    AuctionHouse& house_;
     FairShare long_answers_{limits::max_long_responses};
     std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> log_handler(AuctionHouse& house) {
-    return std::make_unique<LogHandler>(house);
+std::unique_ptr<SubjectHandler> log_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<LogHandler>(parts);
 }
 
 }  // namespace gavel::auction

@@ -1,17 +1,20 @@
-#include "services/auction/api/log/outage_handler.h"
-
 #include <string>
 
 #include "common/base/json.h"
 #include "services/auction/api/house_tasks.h"
+#include "services/auction/api/subject_handler.h"
 
 namespace gavel::auction {
 namespace {
 
-class OutageHandler : public JSONRequestHandler {
+// The routes about outages (house/outage_watch.h), for other services:
+//
+//     POST /outage/gateway   a gateway reports that it runs, and gets {next_ms}
+//     GET /outage            {outage: {from, until, extended, overdue}}; null if the lots that the
+//                            last one has moved are over, or an operator has dismissed it
+class OutageHandler : public SubjectHandler {
   public:
-    explicit OutageHandler(Submitter& submitter)
-        : JSONRequestHandler("auction_service"), submitter_(submitter), house_(submitter.house()) {
+    explicit OutageHandler(const Parts& parts) : SubjectHandler(parts) {
         route("POST", "/outage/gateway", idempotent(internal(AnsweredBy::confirmed_leader)),
               &OutageHandler::note_gateway);
         route("GET", "/outage", internal(AnsweredBy::any_node), &OutageHandler::read);
@@ -48,15 +51,12 @@ class OutageHandler : public JSONRequestHandler {
             {"overdue", overdue}};
         return JSONResponse(200, {{"outage", described}});
     }
-
-    Submitter& submitter_;
-    AuctionHouse& house_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> outage_handler(Submitter& submitter) {
-    return std::make_unique<OutageHandler>(submitter);
+std::unique_ptr<SubjectHandler> outage_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<OutageHandler>(parts);
 }
 
 }  // namespace gavel::auction

@@ -7,17 +7,24 @@
 
 #include "common/http/client/forwarding.h"
 #include "services/auction/api/answers.h"
-#include "services/auction/api/handlers.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/contract/fields.h"
 #include "services/contract/limits.h"
 
 namespace gavel::auction {
 namespace {
 
-class RequestsHandler : public JSONRequestHandler {
+// The notes with which a gateway makes a request of several steps take effect once
+// (services/gateway/routes/repetition_guard.h). Each needs an Idempotency-Key.
+//
+//     POST /requests/begin     {time_ms, returns_secret}; the answer has the `index` and `time_ms`
+//                              of the first such note, `is_first`, the `end_key`, and any `result`
+//     POST /requests/end       {result}, under that `end_key`
+//     POST /requests/withdraw  {path, bidder, account}, under the key of a write to that path; see
+//                              services/gateway/routes/writes_api.h
+class RequestsHandler : public SubjectHandler {
   public:
-    explicit RequestsHandler(Submitter& submitter)
-        : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
+    explicit RequestsHandler(const Parts& parts) : SubjectHandler(parts) {
         route("POST", "/requests/begin", internal(AnsweredBy::leader), &RequestsHandler::begin);
         route("POST", "/requests/end", internal(AnsweredBy::leader), &RequestsHandler::end);
         route("POST", "/requests/withdraw", internal(AnsweredBy::leader),
@@ -25,15 +32,14 @@ class RequestsHandler : public JSONRequestHandler {
     }
 
   private:
-    CallingAccount caller_of(const JSONRequest& request) const {
+    CallingAccount checked_caller(const JSONRequest& request) const {
         require_from_service(request);
         if (!read_write_key(request)) throw bad_request("Idempotency-Key is required");
         if (house_.not_caught_up() != SubmitError::none) {
             throw HTTPError(503, "this node's keys may be out of date, try again",
                             {{"Retry-After", "1"}});
         }
-        return find_account(request.caller(), house_.live().book().accounts(),
-                            house_.clock().now_us());
+        return caller_of(request);
     }
 
     static std::int64_t number_in(const JSONRequest& request, const char* name) {
@@ -51,7 +57,7 @@ class RequestsHandler : public JSONRequestHandler {
     }
 
     Task<Response> begin(JSONRequest request) {
-        const CallingAccount caller = caller_of(request);
+        const CallingAccount caller = checked_caller(request);
         const bool returns_secret = Fields(request.object()).at("returns_secret").flag();
         const std::int64_t now_ms = number_in(request, "time_ms");
         const NoteRequest note{now_ms, returns_secret ? caller.credential : 0};
@@ -86,7 +92,7 @@ class RequestsHandler : public JSONRequestHandler {
     }
 
     void end(const JSONRequest& request, const Responder& respond) {
-        caller_of(request);
+        checked_caller(request);
         submitter_.submit(request, NoteRequest{number_in(request, "result")}, render_note, respond);
     }
 
@@ -101,11 +107,11 @@ class RequestsHandler : public JSONRequestHandler {
     }
 
     Task<Response> withdraw(JSONRequest request) {
-        const CallingAccount caller = caller_of(request);
+        const CallingAccount caller = checked_caller(request);
         const Fields fields(request.object());
         if (const auto account = fields.find("account")) {
             const auto sender = static_cast<AccountNumber>(account->whole_number());
-            if (house_.live().book().accounts().holder_of(sender) != caller.number) {
+            if (book().accounts().holder_of(sender) != caller.number) {
                 co_return withdrawal("unknown");  // the key is in the scope of another caller
             }
         }
@@ -123,15 +129,12 @@ class RequestsHandler : public JSONRequestHandler {
         if (first.error != SubmitError::none) co_return answer_for(first.error);
         co_return withdrawal(first.outcome ? "received" : "unknown");
     }
-
-    AuctionHouse& house_;
-    Submitter& submitter_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> requests_handler(Submitter& submitter) {
-    return std::make_unique<RequestsHandler>(submitter);
+std::unique_ptr<SubjectHandler> requests_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<RequestsHandler>(parts);
 }
 
 }  // namespace gavel::auction

@@ -8,8 +8,8 @@
 #include "common/base/json_writer.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/cards/found_json.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/house_tasks.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/book/decisions/restores.h"
 #include "services/contract/fields.h"
 
@@ -54,13 +54,10 @@ void append_running_lots(std::string& out, const RunningLots& running) {
     lots.number("proposed_seconds", running.proposed_seconds);
 }
 
-class RestoreHandler : public JSONRequestHandler {
+// The state of the last restore, and its confirmation.
+class RestoreHandler : public SubjectHandler {
   public:
-    RestoreHandler(Submitter& submitter, const CardCourier& courier)
-        : JSONRequestHandler("auction_service"),
-          house_(submitter.house()),
-          submitter_(submitter),
-          courier_(courier) {
+    explicit RestoreHandler(const Parts& parts) : SubjectHandler(parts) {
         route("GET", "/restore", internal(AnsweredBy::confirmed_leader), &RestoreHandler::read);
         route("POST", "/restore/confirm", internal(AnsweredBy::leader), &RestoreHandler::confirm);
         route("POST", "/restore/list", idempotent(internal(AnsweredBy::confirmed_leader)),
@@ -110,11 +107,6 @@ class RestoreHandler : public JSONRequestHandler {
         return JSONResponse::rendered(200, std::move(body));
     }
 
-    CallingAccount caller_of(const JSONRequest& request) const {
-        return find_account(request.caller(), house_.live().book().accounts(),
-                            house_.clock().now_us());
-    }
-
     Response read(const JSONRequest& request) {
         const CallingAccount caller = caller_of(request);
         if (!caller.role) throw unauthorized(account_needed_message);
@@ -158,17 +150,12 @@ class RestoreHandler : public JSONRequestHandler {
         SetSetting change{RepositoryState::setting, repository.text_for(book)};
         co_await submit_and_pause(&house_, std::move(change));
     }
-
-    AuctionHouse& house_;
-    Submitter& submitter_;
-    const CardCourier& courier_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> restore_handler(Submitter& submitter,
-                                                    const CardCourier& courier) {
-    return std::make_unique<RestoreHandler>(submitter, courier);
+std::unique_ptr<SubjectHandler> restore_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<RestoreHandler>(parts);
 }
 
 }  // namespace gavel::auction

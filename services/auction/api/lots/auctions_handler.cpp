@@ -4,9 +4,9 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/lots/auction_list.h"
 #include "services/auction/api/lots/settlements.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/lot_json/create_input.h"
 #include "services/auction/lot_json/sale_input.h"
 #include "services/auction/rules/broken_rule.h"
@@ -15,10 +15,10 @@
 namespace gavel::auction {
 namespace {
 
-class AuctionsHandler : public JSONRequestHandler {
+// Creates, reads, edits and ends auctions.
+class AuctionsHandler : public SubjectHandler {
   public:
-    explicit AuctionsHandler(Submitter& submitter)
-        : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
+    explicit AuctionsHandler(const Parts& parts) : SubjectHandler(parts) {
         route("POST", "/auctions", internal(AnsweredBy::leader), &AuctionsHandler::create_auction);
         route("GET", "/auctions", internal(AnsweredBy::any_node), &AuctionsHandler::list_auctions);
         route("GET", "/auctions/<auction_id>", internal(AnsweredBy::any_node),
@@ -109,15 +109,12 @@ class AuctionsHandler : public JSONRequestHandler {
         const std::int64_t seconds = read_seconds(request.object(), limits::max_extension_seconds);
         submitter_.submit(request, ExtendAuctions{seconds}, render_count("extended"), respond);
     }
-
-    AuctionHouse& house_;
-    Submitter& submitter_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> auctions_handler(Submitter& submitter) {
-    return std::make_unique<AuctionsHandler>(submitter);
+std::unique_ptr<SubjectHandler> auctions_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<AuctionsHandler>(parts);
 }
 
 }  // namespace gavel::auction

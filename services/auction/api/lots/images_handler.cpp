@@ -8,9 +8,9 @@
 #include "common/http/server/client_limits.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/authorization.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/idempotency.h"
+#include "services/auction/api/subject_handler.h"
 
 namespace gavel::auction {
 namespace {
@@ -23,14 +23,17 @@ Digest hash_in_path(const JSONRequest& request) {
     return *sha256;
 }
 
-class ImagesHandler : public JSONRequestHandler {
+// The routes for the images of lots:
+//
+//     POST /images            stores the image in the body; the log's owner answers
+//     GET /images/HASH        the image; with `here=1` only if this node has it
+//     DELETE /images/HASH     removes it for ever; for operators
+//     PUT /images/HASH        a copy from another node
+//     GET /images?after=N     for backups: the hashes of the images that auctions name, without
+//                             removed ones, from the position N on, and that of the next page
+class ImagesHandler : public SubjectHandler {
   public:
-    ImagesHandler(Submitter& submitter, ImageLibrary& library)
-        : JSONRequestHandler("auction_service"),
-          house_(submitter.house()),
-          library_(library),
-          attachments_(library.attachments()),
-          submitter_(submitter) {
+    explicit ImagesHandler(const Parts& parts) : SubjectHandler(parts), library_(parts.images) {
         route("POST", "/images", internal(AnsweredBy::leader), &ImagesHandler::upload);
         route("GET", "/images", internal(AnsweredBy::any_node), &ImagesHandler::list);
         route("GET", "/images/<sha256>", internal(AnsweredBy::any_node), &ImagesHandler::read);
@@ -43,8 +46,7 @@ class ImagesHandler : public JSONRequestHandler {
     Task<Response> upload(JSONRequest request) {
         require_caught_up(house_);
         const AuctionBook& book = house_.live().book();
-        const CallingAccount caller =
-            find_account(request.caller(), book.accounts(), house_.clock().now_us());
+        const CallingAccount caller = caller_of(request);
         Action create = CreateAuction();
         authorize(create, caller, submitter_.mode(), book, nullptr);
         const std::string client = client_of(request);
@@ -142,18 +144,15 @@ class ImagesHandler : public JSONRequestHandler {
                   {"next", named.next != 0 ? nlohmann::json(named.next) : nlohmann::json()}});
     }
 
-    AuctionHouse& house_;
     ImageLibrary& library_;
-    Attachments& attachments_;
-    Submitter& submitter_;
     FairShare uploads_{limits::max_image_uploads};
     std::vector<TokenBucket> quotas_ = std::vector<TokenBucket>(limits::key_quota_buckets);
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> images_handler(Submitter& submitter, ImageLibrary& library) {
-    return std::make_unique<ImagesHandler>(submitter, library);
+std::unique_ptr<SubjectHandler> images_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<ImagesHandler>(parts);
 }
 
 }  // namespace gavel::auction

@@ -7,10 +7,10 @@
 #include "common/base/json.h"
 #include "common/base/json_writer.h"
 #include "services/auction/api/answers.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/lots/auction_list.h"
 #include "services/auction/api/object_response.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/book/decisions/reserve_warning.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/contract/fields.h"
@@ -20,10 +20,10 @@
 namespace gavel::auction {
 namespace {
 
-class ReservesHandler : public JSONRequestHandler {
+// The secret reserves of lots, and whether a price is below one.
+class ReservesHandler : public SubjectHandler {
   public:
-    explicit ReservesHandler(AuctionHouse& house)
-        : JSONRequestHandler("auction_service"), house_(house) {
+    explicit ReservesHandler(const Parts& parts) : SubjectHandler(parts) {
         route("GET", "/auctions/<auction_id>/reserve", internal(AnsweredBy::any_node),
               &ReservesHandler::get_reserve);
         route("GET", "/auctions/<auction_id>/reserve_warning", internal(AnsweredBy::any_node),
@@ -38,10 +38,6 @@ class ReservesHandler : public JSONRequestHandler {
     };
     using Reserves = std::map<AuctionId, Reserve>;
 
-    const AuctionBook& book() const { return house_.live().book(); }
-    CallingAccount caller_of(const JSONRequest& request) const {
-        return find_account(request.caller(), book().accounts(), house_.clock().now_us());
-    }
     const Auction& lot_of(const JSONRequest& request) const {
         const Auction* const lot = house_.live().find(auction_id_of(request));
         if (lot == nullptr) throw HTTPError(404, "auction not found");
@@ -120,14 +116,12 @@ class ReservesHandler : public JSONRequestHandler {
             for (const AuctionId id : ids) reserves.money(std::to_string(id), all.at(id).amount);
         }));
     }
-
-    AuctionHouse& house_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> reserves_handler(AuctionHouse& house) {
-    return std::make_unique<ReservesHandler>(house);
+std::unique_ptr<SubjectHandler> reserves_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<ReservesHandler>(parts);
 }
 
 }  // namespace gavel::auction

@@ -5,9 +5,9 @@
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/bids/ceiling.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/lots/settlements.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/book/decisions/relisting.h"
 #include "services/auction/lot_json/create_input.h"
 #include "services/auction/lot_json/sale_input.h"
@@ -49,10 +49,11 @@ CreateAuction read_strictly(const JSONRequest& request, const nlohmann::json& fi
     throw invalid_field(name, name + " is unusable: " + reason);
 }
 
-class SettlementHandler : public JSONRequestHandler {
+// What the house does with lots, also with archived ones: corrections, payment, collection, and
+// offers to the next bidder.
+class SettlementHandler : public SubjectHandler {
   public:
-    explicit SettlementHandler(Submitter& submitter)
-        : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
+    explicit SettlementHandler(const Parts& parts) : SubjectHandler(parts) {
         route("POST", "/auctions/<auction_id>/offer", internal(AnsweredBy::leader),
               &SettlementHandler::offer_lot);
         route("POST", "/auctions/<auction_id>/offer/accept", internal(AnsweredBy::leader),
@@ -72,8 +73,6 @@ class SettlementHandler : public JSONRequestHandler {
     }
 
   private:
-    const AuctionBook& book() const { return house_.live().book(); }
-
     Task<Response> offer_lot(JSONRequest request) {
         const AuctionId id = auction_id_of(request);
         OfferLot offer{id, read_bidder(request.object()),
@@ -98,7 +97,7 @@ class SettlementHandler : public JSONRequestHandler {
         const EditAuction of_owner{id};
         co_await recall_with_links(id, request, of_owner);
         require_caught_up(house_);
-        const CallingAccount caller = caller_of(request.caller());
+        const CallingAccount caller = caller_of(request);
         require_right(of_owner, caller);
         const Auction* const old = book().find(id);
         if (old == nullptr) throw HTTPError(404, "auction not found");
@@ -189,8 +188,7 @@ class SettlementHandler : public JSONRequestHandler {
                                     " is paid on its invoice: instead of paid, send POST " +
                                     "/api/sales/" + std::to_string(book().find(*lot)->sale_id()) +
                                     "/invoices/<account>/payments";
-        const CallingAccount caller =
-            find_account(request.caller(), book().accounts(), house_.clock().now_us());
+        const CallingAccount caller = caller_of(request);
         require(submitter_.mode(), Right::desk, caller, Relation::nobody);
         const LogResult first = co_await submitter_.find_outcome(request, caller, marks);
         if (first.error != SubmitError::none) throw HTTPError(answer_for(first.error));
@@ -208,10 +206,6 @@ class SettlementHandler : public JSONRequestHandler {
         if (lot != nullptr) co_await recall(linked_lots(*lot), request.caller(), action);
     }
 
-    CallingAccount caller_of(const Caller& sender) const {
-        return find_account(sender, book().accounts(), house_.clock().now_us());
-    }
-
     // Throws HTTPError.
     void require_right(Action action, const CallingAccount& caller) const {
         const Auction* const lot = house_.live().find(auction_of(action));
@@ -225,7 +219,7 @@ class SettlementHandler : public JSONRequestHandler {
     Task<> recall(std::vector<AuctionId> ids, Caller sender, Action action) {
         for (auto left = archived_among(ids); !left.empty(); left = archived_among(ids)) {
             require_caught_up(house_);
-            require_right(action, caller_of(sender));
+            require_right(action, find_account(sender, book().accounts(), house_.clock().now_us()));
             for (auto id = left.rbegin(); id != left.rend(); ++id) {
                 const AuctionHouse::ArchiveRead read = co_await read_archived_lot(house_, *id);
                 if (read == AuctionHouse::ArchiveRead::unavailable) {
@@ -258,15 +252,12 @@ class SettlementHandler : public JSONRequestHandler {
             request.query_number("limit", limits::max_settlement_page).value_or(query.limit), 1);
         return settlement_response(&house_, query);
     }
-
-    AuctionHouse& house_;
-    Submitter& submitter_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> settlement_handler(Submitter& submitter) {
-    return std::make_unique<SettlementHandler>(submitter);
+std::unique_ptr<SubjectHandler> settlement_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<SettlementHandler>(parts);
 }
 
 }  // namespace gavel::auction

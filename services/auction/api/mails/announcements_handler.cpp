@@ -5,8 +5,7 @@
 
 #include "common/base/json.h"
 #include "services/auction/api/house_tasks.h"
-#include "services/auction/api/mails/handlers.h"
-#include "services/auction/api/submitter.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/guests/announcements.h"
 #include "services/auction/lot_json/lot_values.h"
@@ -45,13 +44,10 @@ nlohmann::json obstacle_to_mails(const Sale& sale, const SettingsTable& settings
     return is_on ? nlohmann::json() : nlohmann::json("no_mail");
 }
 
-class AnnouncementsHandler : public JSONRequestHandler {
+// An operator's mail to the guests of a sale, and its preview.
+class AnnouncementsHandler : public SubjectHandler {
   public:
-    AnnouncementsHandler(Submitter& submitter, People& people)
-        : JSONRequestHandler("auction_service"),
-          house_(submitter.house()),
-          submitter_(submitter),
-          people_(people) {
+    explicit AnnouncementsHandler(const Parts& parts) : SubjectHandler(parts) {
         route("POST", "/sales/<sale_id>/announcements", internal(AnsweredBy::leader),
               &AnnouncementsHandler::announce);
     }
@@ -63,15 +59,11 @@ class AnnouncementsHandler : public JSONRequestHandler {
         std::size_t unsubscribed = 0;
     };
 
-    const AuctionBook& book() const { return house_.live().book(); }
-
     // The recipients are counted before the command, so that no request fails after its mails were
     // queued.
     Task<Response> announce(JSONRequest request) {
         require_caught_up(house_);
-        require(AccessMode::accounts, Right::operate,
-                find_account(request.caller(), book().accounts(), house_.clock().now_us()),
-                Relation::nobody);
+        require(AccessMode::accounts, Right::operate, caller_of(request), Relation::nobody);
         const auto preview = Fields(request.object()).find("preview");
         const bool is_preview = preview && preview->flag();
         const SendAnnouncement wanted = read_announcement_request(request, is_preview);
@@ -111,16 +103,12 @@ class AnnouncementsHandler : public JSONRequestHandler {
             if (records % records_in_turn == 0) co_await next_turn(house_.scheduler());
         }
     }
-
-    AuctionHouse& house_;
-    Submitter& submitter_;
-    People& people_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> announcements_handler(Submitter& submitter, People& people) {
-    return std::make_unique<AnnouncementsHandler>(submitter, people);
+std::unique_ptr<SubjectHandler> announcements_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<AnnouncementsHandler>(parts);
 }
 
 }  // namespace gavel::auction

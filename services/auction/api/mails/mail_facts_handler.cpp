@@ -6,8 +6,8 @@
 
 #include "common/base/json.h"
 #include "services/auction/api/house_tasks.h"
-#include "services/auction/api/mails/handlers.h"
 #include "services/auction/api/sales/sale_object.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/book/sums/allocation.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/purchases.h"
@@ -148,10 +148,17 @@ json facts_for_mail(const AuctionBook& book, const Sale& sale, const Notice& not
                            : purchase_facts(sale, bills, notice.number);
 }
 
-class MailFactsHandler : public JSONRequestHandler {
+// What the accounts service needs to write the mail for a notice, at the time of sending. Amounts
+// are in units of Money. The status is 404 if the mail is no longer due.
+//
+//     GET /sales/ID/mail_facts?kind=&account=&number=&units=
+//
+//     a purchase         {lines, seats, total_units, due_units, is_gift}
+//     a refund           {seats}: those that the buyer has left
+//     an announcement    {subject, text}
+class MailFactsHandler : public SubjectHandler {
   public:
-    explicit MailFactsHandler(AuctionHouse& house)
-        : JSONRequestHandler("auction_service"), house_(house) {
+    explicit MailFactsHandler(const Parts& parts) : SubjectHandler(parts) {
         route("GET", "/sales/<sale_id>/mail_facts", internal(AnsweredBy::any_node),
               &MailFactsHandler::read_facts);
     }
@@ -169,18 +176,16 @@ class MailFactsHandler : public JSONRequestHandler {
         notice.number = number("number", INT64_MAX);
         notice.amount.units = static_cast<std::int64_t>(number("units", INT64_MAX));
         const LedgerRead read = co_await read_sale(house_, notice.sale_id);
-        const json facts = facts_for_mail(house_.live().book(), read.sale(), notice);
+        const json facts = facts_for_mail(book(), read.sale(), notice);
         if (facts.is_null()) throw HTTPError(404, "no such mail is due");
         co_return JSONResponse(200, facts);
     }
-
-    AuctionHouse& house_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> mail_facts_handler(AuctionHouse& house) {
-    return std::make_unique<MailFactsHandler>(house);
+std::unique_ptr<SubjectHandler> mail_facts_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<MailFactsHandler>(parts);
 }
 
 }  // namespace gavel::auction

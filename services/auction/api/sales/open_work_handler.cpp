@@ -1,29 +1,26 @@
 #include <memory>
 
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/sales/open_work.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/cards/card_courier.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {
 namespace {
 
-class OpenWorkHandler : public JSONRequestHandler {
+// What the staff must still do in a sale.
+class OpenWorkHandler : public SubjectHandler {
   public:
-    OpenWorkHandler(AuctionHouse& house, const People& people, const CardCourier& courier)
-        : JSONRequestHandler("auction_service"), house_(house), people_(people), courier_(courier) {
+    explicit OpenWorkHandler(const Parts& parts) : SubjectHandler(parts) {
         route("GET", "/sales/<sale_id>/open_work", internal(AnsweredBy::any_node),
               &OpenWorkHandler::read_open_work);
     }
 
   private:
-    const AuctionBook& book() const { return house_.live().book(); }
-
     Task<Response> read_open_work(const JSONRequest& request) {
         const AccountTable& accounts = book().accounts();
-        const CallingAccount caller =
-            find_account(request.caller(), accounts, house_.clock().now_us());
+        const CallingAccount caller = caller_of(request);
         if (!is_active_staff(caller)) {
             require(AccessMode::accounts, Right::desk, caller, Relation::nobody);
         }
@@ -46,17 +43,12 @@ class OpenWorkHandler : public JSONRequestHandler {
             co_await next_turn(house_.scheduler());
         }
     }
-
-    AuctionHouse& house_;
-    const People& people_;
-    const CardCourier& courier_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> open_work_handler(AuctionHouse& house, const People& people,
-                                                      const CardCourier& courier) {
-    return std::make_unique<OpenWorkHandler>(house, people, courier);
+std::unique_ptr<SubjectHandler> open_work_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<OpenWorkHandler>(parts);
 }
 
 }  // namespace gavel::auction

@@ -9,11 +9,11 @@
 #include "common/zones/time_zone.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/guests/sale_bidders.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/object_response.h"
 #include "services/auction/api/sales/presentation_json.h"
 #include "services/auction/api/sales/sale_fields.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/decisions/restores.h"
 #include "services/auction/book/decisions/schedules.h"
@@ -34,13 +34,10 @@ SaleId sale_id_of(const JSONRequest& request) {
     throw HTTPError(404, no_sale_message);
 }
 
-class SalesHandler : public JSONRequestHandler {
+// Sales, and the acceptance of their terms.
+class SalesHandler : public SubjectHandler {
   public:
-    SalesHandler(Submitter& submitter, People& people, const CardCourier& courier)
-        : JSONRequestHandler("auction_service"),
-          submitter_(submitter),
-          people_(people),
-          courier_(courier) {
+    explicit SalesHandler(const Parts& parts) : SubjectHandler(parts) {
         route("POST", "/sales", internal(AnsweredBy::leader), &SalesHandler::create_sale);
         route("GET", "/sales", internal(AnsweredBy::any_node), &SalesHandler::list_sales);
         route("GET", "/sales/<sale_id>", internal(AnsweredBy::any_node), &SalesHandler::get_sale);
@@ -66,12 +63,10 @@ class SalesHandler : public JSONRequestHandler {
     }
 
   private:
-    const AuctionBook& book() const { return submitter_.house().live().book(); }
     const SaleTable& sales() const { return book().sales(); }
     SaleView view_of(SaleExtent extent, bool is_for_staff) const {
-        AuctionHouse& house = submitter_.house();
         return {book(), extent, is_for_staff, courier_.modes(),
-                book().public_clock().at(house.clock().now_us())};
+                book().public_clock().at(house_.clock().now_us())};
     }
 
     void create_sale(const JSONRequest& request, const Responder& respond) {
@@ -86,12 +81,11 @@ class SalesHandler : public JSONRequestHandler {
     bool needs_upgrade(const JSONRequest& request) const {
         const auto defaults = Fields(request.object()).find("defaults");
         return defaults && Fields(*defaults).find("bids_on_steps") &&
-               submitter_.house().rules_version() < Command::rules_of_0_8;
+               house_.rules_version() < Command::rules_of_0_8;
     }
 
     CallingAccount reader_of(const JSONRequest& request) const {
-        return find_reader(request.caller(), book().accounts(),
-                           submitter_.house().clock().now_us());
+        return find_reader(request.caller(), book().accounts(), house_.clock().now_us());
     }
     bool is_by_staff(const JSONRequest& request) const {
         return is_active_staff(reader_of(request));
@@ -146,7 +140,7 @@ class SalesHandler : public JSONRequestHandler {
         const SaleId id = sale_id_of(request);
         const Sale* const sale = sales().find(id);
         if (sale != nullptr && sale->has_archived_ledger() && !sale->archived_ledger.raised) {
-            co_await read_sale(submitter_.house(), id);
+            co_await read_sale(house_, id);
         }
         co_return sale_answer(id, 200, is_by_staff(request),
                               wants_ids ? SaleExtent::with_lot_ids : SaleExtent::whole);
@@ -161,8 +155,7 @@ class SalesHandler : public JSONRequestHandler {
 
     void edit_sale(const JSONRequest& request, const Responder& respond) {
         const SaleId id = sale_id_of(request);
-        if (const SubmitError missing = submitter_.house().not_caught_up();
-            missing != SubmitError::none) {
+        if (const SubmitError missing = house_.not_caught_up(); missing != SubmitError::none) {
             return respond(answer_for(missing));
         }
         EditSale edit = read_sale_edit(request.object(), book().sales().find(id));
@@ -213,7 +206,7 @@ class SalesHandler : public JSONRequestHandler {
             };
             co_await people_.change(std::move(change));
             // No command can be appended while the log is applied.
-            co_await next_turn(submitter_.house().scheduler());
+            co_await next_turn(house_.scheduler());
         }
     }
 
@@ -235,7 +228,7 @@ class SalesHandler : public JSONRequestHandler {
     void accept_terms(const JSONRequest& request, const Responder& respond) {
         const SaleId id = sale_id_of(request);
         const Fields fields(request.object());
-        const SubmitError missing = submitter_.house().not_caught_up();
+        const SubmitError missing = house_.not_caught_up();
         if (missing != SubmitError::none) return respond(answer_for(missing));
         const Sale* const sale = sales().find(id);
         std::string terms = sale == nullptr ? "" : sale->details.terms;
@@ -291,22 +284,18 @@ class SalesHandler : public JSONRequestHandler {
         const Sale* const sale = sales().find(id);
         if (sale == nullptr) return JSONResponse::error(404, no_sale_message);
         SaleView view = view_of(extent, is_for_staff);
-        view.with_ledger = submitter_.house().ledgers().in_memory().find(id);
+        view.with_ledger = house_.ledgers().in_memory().find(id);
         return object_response(
             status, [&](JSONObject& out) { append_sale(out.begin("sale"), *sale, view); });
     }
 
-    Submitter& submitter_;
-    People& people_;
-    const CardCourier& courier_;
     SaleBidders bidders_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> sales_handler(Submitter& submitter, People& people,
-                                                  const CardCourier& courier) {
-    return std::make_unique<SalesHandler>(submitter, people, courier);
+std::unique_ptr<SubjectHandler> sales_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<SalesHandler>(parts);
 }
 
 }  // namespace gavel::auction

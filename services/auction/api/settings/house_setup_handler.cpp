@@ -9,6 +9,7 @@
 #include "common/http/json_request_handler.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/house_tasks.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/attachments/attachments.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/attachments/submit_task.h"
@@ -23,13 +24,21 @@ constexpr std::size_t max_setup_sessions = 50;    // beyond this, the oldest los
 constexpr std::size_t max_setup_bytes = 200'000;  // a longer body: 400
 constexpr int setup_attempts = 20;                // while people change at the same time; then 503
 
-class HouseSetupHandler : public JSONRequestHandler {
+// The routes by which other services read and change the settings of the house:
+//
+//     GET /house_setup                   a SetupState
+//     PUT /house_setup                   takes the state that was read, with changes; 412 if its
+//                                        revision is no longer the newest
+//     PUT /house_setup/sessions/HASH     notes that this cookie came from a setup link
+//     GET /house_setup/sessions/HASH     {is_setup_session}
+//     GET /house_setup/progress          {index, closed_sales}, by which backups are scheduled
+//     GET /house_setup/operators         {operators, addressed, restore_waiting}, for the mails
+//                                        about problems; `addressed` has {email, language}
+//
+// A write gets 409 until all nodes know the format.
+class HouseSetupHandler : public SubjectHandler {
   public:
-    HouseSetupHandler(Attachments& attachments, const People& people)
-        : JSONRequestHandler("auction_service"),
-          attachments_(attachments),
-          people_(people),
-          house_(attachments.house()) {
+    explicit HouseSetupHandler(const Parts& parts) : SubjectHandler(parts) {
         const RoutePolicy write = idempotent(internal(AnsweredBy::leader));
         route("GET", "/house_setup", internal(AnsweredBy::node_with_leader),
               &HouseSetupHandler::read);
@@ -52,8 +61,6 @@ class HouseSetupHandler : public JSONRequestHandler {
     // Edits a command that would change nothing, and returns the records that it then refers to.
     // Throws HTTPError.
     using Edit = std::function<std::vector<Attachment>(ChangeSetup&)>;
-
-    const AuctionBook& book() const { return house_.live().book(); }
 
     SetupState state() const {
         if (auto known = attachments_.setup_state()) return std::move(*known);
@@ -181,10 +188,6 @@ class HouseSetupHandler : public JSONRequestHandler {
         return {accounts.people_version(), accounts.setup(), accounts.find(house_account)->record,
                 accounts.setup_sessions()};
     }
-
-    Attachments& attachments_;
-    const People& people_;
-    AuctionHouse& house_;
 };
 
 }  // namespace
@@ -193,9 +196,8 @@ bool needs_backups(const AuctionBook& book) {
     return book.accounts().last() > 0 || !book.sales().all().empty();
 }
 
-std::unique_ptr<JSONRequestHandler> house_setup_handler(Attachments& attachments,
-                                                        const People& people) {
-    return std::make_unique<HouseSetupHandler>(attachments, people);
+std::unique_ptr<SubjectHandler> house_setup_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<HouseSetupHandler>(parts);
 }
 
 }  // namespace gavel::auction

@@ -1,5 +1,3 @@
-#include "services/auction/api/settings/repository_handler.h"
-
 #include <algorithm>
 #include <set>
 #include <string>
@@ -9,6 +7,7 @@
 #include "common/http/json_request_handler.h"
 #include "common/logging/logging.h"
 #include "services/auction/api/house_tasks.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/book/decisions/restores.h"
 
 namespace gavel::auction {
@@ -43,10 +42,17 @@ ReportedListing read_reported_listing(const nlohmann::json& object) {
     }
 }
 
-class RepositoryHandler : public JSONRequestHandler {
+// The routes by which the process that makes the off-site copies reports what the repository
+// contains (services/backup/schedule/off_site_listing.h):
+//
+//     GET    /house_setup/repository   {is_in_use, ticket}; unless the ticket is 0, the house waits
+//                                      for a listing
+//     PUT    /house_setup/repository   takes {ticket, successors, left_out?, passed_over_at}, the
+//                                      result of a listing; returns the log's {index} after it
+//     DELETE /house_setup/repository   the house has no repository
+class RepositoryHandler : public SubjectHandler {
   public:
-    explicit RepositoryHandler(AuctionHouse& house)
-        : JSONRequestHandler("auction_service"), house_(house) {
+    explicit RepositoryHandler(const Parts& parts) : SubjectHandler(parts) {
         constexpr const char* path = "/house_setup/repository";
         // A write that changes nothing appends no entry, which would confirm the leader.
         const RoutePolicy write = idempotent(internal(AnsweredBy::confirmed_leader));
@@ -56,8 +62,6 @@ class RepositoryHandler : public JSONRequestHandler {
     }
 
   private:
-    const AuctionBook& book() const { return house_.live().book(); }
-
     Response read(const JSONRequest& request) {
         require_from_service(request);
         require_caught_up(house_);
@@ -119,14 +123,12 @@ class RepositoryHandler : public JSONRequestHandler {
     Task<> set(std::string name, std::string value) {
         return submit_and_pause(&house_, SetSetting{std::move(name), std::move(value)});
     }
-
-    AuctionHouse& house_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> repository_handler(AuctionHouse& house) {
-    return std::make_unique<RepositoryHandler>(house);
+std::unique_ptr<SubjectHandler> repository_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<RepositoryHandler>(parts);
 }
 
 }  // namespace gavel::auction

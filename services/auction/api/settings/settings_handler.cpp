@@ -5,18 +5,18 @@
 #include "common/http/invalid_field.h"
 #include "common/zones/time_zone.h"
 #include "services/auction/api/answers.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/payments/payment_codes.h"
 #include "services/auction/api/settings/house_profile.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {
 namespace {
 
-class SettingsHandler : public JSONRequestHandler {
+// The profile of the house, and the settings and messages that other services keep in the log.
+class SettingsHandler : public SubjectHandler {
   public:
-    explicit SettingsHandler(Submitter& submitter)
-        : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
+    explicit SettingsHandler(const Parts& parts) : SubjectHandler(parts) {
         route("GET", "/settings", internal(AnsweredBy::any_node), &SettingsHandler::list_settings);
         route("PUT", "/settings/<name>", internal(AnsweredBy::leader),
               &SettingsHandler::set_setting);
@@ -155,15 +155,12 @@ class SettingsHandler : public JSONRequestHandler {
         };
         submitter_.submit(request, std::move(reminders), render, respond);
     }
-
-    AuctionHouse& house_;
-    Submitter& submitter_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> settings_handler(Submitter& submitter) {
-    return std::make_unique<SettingsHandler>(submitter);
+std::unique_ptr<SubjectHandler> settings_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<SettingsHandler>(parts);
 }
 
 }  // namespace gavel::auction

@@ -5,7 +5,6 @@
 
 #include "common/base/json.h"
 #include "services/auction/api/guests/people_search.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/object_response.h"
 #include "services/auction/api/tickets/seat_input.h"
 #include "services/auction/api/tickets/seat_routes.h"
@@ -39,10 +38,10 @@ void add_parties_of(const SeatView& view, const PartyId& guest, std::set<PartyId
     if (given != nullptr) parties.insert(given->buyer);
 }
 
+// The search at the door, and arrivals.
 class DoorHandler : public SeatRoutes {
   public:
-    DoorHandler(Submitter& submitter, People& people)
-        : SeatRoutes(submitter, people), texts_(people) {
+    explicit DoorHandler(const Parts& parts) : SeatRoutes(parts), texts_(people_) {
         route("GET", "/sales/<sale_id>/door", internal(AnsweredBy::any_node), &DoorHandler::list);
         route("POST", "/sales/<sale_id>/arrivals", internal(AnsweredBy::leader),
               &DoorHandler::arrive);
@@ -142,8 +141,8 @@ class DoorHandler : public SeatRoutes {
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> door_handler(Submitter& submitter, People& people) {
-    return std::make_unique<DoorHandler>(submitter, people);
+std::unique_ptr<SubjectHandler> door_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<DoorHandler>(parts);
 }
 
 }  // namespace gavel::auction

@@ -8,12 +8,6 @@
 
 namespace gavel::auction {
 
-SeatRoutes::SeatRoutes(Submitter& submitter, People& people)
-    : JSONRequestHandler("auction_service"),
-      house_(submitter.house()),
-      submitter_(submitter),
-      people_(people) {}
-
 SaleId SeatRoutes::sale_in(const JSONRequest& request) {
     return parse_id(request.path_parameter("sale_id")).value_or(0);
 }
@@ -25,17 +19,13 @@ std::optional<AccountNumber> SeatRoutes::account_in(const JSONRequest& request, 
     throw invalid_field(name, std::string(name) + " must be the number of an account");
 }
 
-CallingAccount SeatRoutes::caller_of(const JSONRequest& request) const {
-    return find_account(request.caller(), house_.live().book().accounts(), house_.clock().now_us());
-}
-
 Task<LedgerRead> SeatRoutes::read_seats(SaleId id) {
     co_await people_.require_complete();
     co_return co_await read_sale(house_, id);
 }
 
 SeatView SeatRoutes::view_of(const LedgerRead& read, const Seating::Scope& scope) const {
-    return {house_.live().book(), read.sale(), people_, scope};
+    return {book(), read.sale(), people_, scope};
 }
 
 Task<Response> SeatRoutes::submit(Caller sender, JSONRequest request, SaleId id, Action action,

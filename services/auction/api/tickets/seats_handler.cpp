@@ -6,7 +6,6 @@
 
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
-#include "services/auction/api/handlers.h"
 #include "services/auction/api/object_response.h"
 #include "services/auction/api/tickets/seat_routes.h"
 #include "services/auction/api/tickets/seat_texts.h"
@@ -34,12 +33,14 @@ void check_seat_texts(const SeatView& view, const SeatTexts& texts, const std::s
     }
 }
 
+// The seats of tickets, with their names and answers.
+//
 // A change takes two entries of the log: the buyers' records with the texts, and then ChangeSeats.
 // Everything is checked before the first. The idempotency key is stored with the second, so a
 // repetition either completes an interrupted change or has no effect.
 class SeatsHandler : public SeatRoutes {
   public:
-    SeatsHandler(Submitter& submitter, People& people) : SeatRoutes(submitter, people) {
+    explicit SeatsHandler(const Parts& parts) : SeatRoutes(parts) {
         const std::string all = "/sales/<sale_id>/seats";
         route("GET", all, internal(AnsweredBy::any_node), &SeatsHandler::list);
         route("PATCH", all, internal(AnsweredBy::leader), &SeatsHandler::change);
@@ -51,7 +52,7 @@ class SeatsHandler : public SeatRoutes {
         if (!caller.role) throw unauthorized(account_needed_message);
         std::optional<AccountNumber> buyer = account_in(request, "buyer");
         if (!is_active_staff(caller)) {
-            buyer = house_.live().book().accounts().holder_of(buyer.value_or(caller.number));
+            buyer = book().accounts().holder_of(buyer.value_or(caller.number));
             if (buyer != caller.number) {
                 require(AccessMode::accounts, Right::desk, caller, Relation::other);
             }
@@ -88,7 +89,7 @@ class SeatsHandler : public SeatRoutes {
         const SaleId id = wanted.action.sale_id;
         const SeatScope scope = scope_of(wanted.action);
         Action action = wanted.action;
-        authorize(action, caller, AccessMode::accounts, house_.live().book(), nullptr);
+        authorize(action, caller, AccessMode::accounts, book(), nullptr);
         // The request without its body, because the log of a cluster keeps a hash of the body,
         // with which a guessed name could be confirmed.
         JSONRequest keys(request.method(), request.target(), "", request.headers());
@@ -134,7 +135,7 @@ class SeatsHandler : public SeatRoutes {
         if (const auto refused = refusal_of(view, wanted, caller)) {
             const auto position =
                 std::ranges::find(all, refused->seat, &SeatTexts::id) - all.begin();
-            const std::uint64_t index = house_.live().book().last_index();
+            const std::uint64_t index = book().last_index();
             Response response = answer_for(Outcome{index, refused->code}, nullptr, 200, true);
             response.headers.set(param_header,
                                  entry_path("seats", static_cast<std::size_t>(position)));
@@ -159,8 +160,8 @@ class SeatsHandler : public SeatRoutes {
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> seats_handler(Submitter& submitter, People& people) {
-    return std::make_unique<SeatsHandler>(submitter, people);
+std::unique_ptr<SubjectHandler> seats_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<SeatsHandler>(parts);
 }
 
 }  // namespace gavel::auction

@@ -3,7 +3,7 @@
 #include "common/base/json.h"
 #include "common/base/utf8.h"
 #include "services/auction/api/answers.h"
-#include "services/auction/api/handlers.h"
+#include "services/auction/api/subject_handler.h"
 #include "services/auction/api/transactions/ballot_box.h"
 #include "services/auction/book/decisions/transactions.h"
 #include "services/auction/lot_json/create_input.h"
@@ -43,13 +43,10 @@ std::vector<std::string> read_names(const nlohmann::json& object, const char* na
 
 // The messages of two-phase commit. While a node or the coordinator runs release 0.7, the vote is a
 // prepare in the log. Otherwise the BallotBox votes and commits.
-class TransactionsHandler : public JSONRequestHandler {
+class TransactionsHandler : public SubjectHandler {
   public:
-    TransactionsHandler(Submitter& submitter, const Router& writes)
-        : JSONRequestHandler("auction_service"),
-          house_(submitter.house()),
-          submitter_(submitter),
-          ballots_(submitter, writes) {
+    explicit TransactionsHandler(const Parts& parts)
+        : SubjectHandler(parts), ballots_(submitter_, parts.router) {
         // Each message carries the id of its transaction, so it can safely be repeated.
         constexpr RoutePolicy message = idempotent(internal(AnsweredBy::leader));
         route("POST", "/two_phase/vote_request", message, &TransactionsHandler::vote);
@@ -222,16 +219,13 @@ class TransactionsHandler : public JSONRequestHandler {
         return JSONResponse(200, transaction_json(id, *entry, book.public_clock()));
     }
 
-    AuctionHouse& house_;
-    Submitter& submitter_;
     BallotBox ballots_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> transactions_handler(Submitter& submitter,
-                                                         const Router& writes) {
-    return std::make_unique<TransactionsHandler>(submitter, writes);
+std::unique_ptr<SubjectHandler> transactions_handler(const SubjectHandler::Parts& parts) {
+    return std::make_unique<TransactionsHandler>(parts);
 }
 
 }  // namespace gavel::auction
