@@ -7,12 +7,14 @@
 
 These simulate Raft. For two-phase commit, the explorer visits every state of small installations:
 
-    scripts/simulate --two-phase [--mutants]
+    scripts/simulate --two-phase [--mutants] [--mutant NAME]
 
 --server simulates whole production processes: auction nodes, gateways and the services behind them,
 with clients, subscribers and faults.
 
 Builds its programs in build/release (or $BUILD_DIR). A failure prints the command that repeats it.
+--mutants and --mutant build them in build/mutants, a copy of the tree with the patches of
+tests/simulation/mutants. With both options, it searches for that one bug.
 """
 
 import argparse
@@ -21,16 +23,36 @@ import subprocess
 import sys
 from pathlib import Path
 
+import mutants
+
 ROOT = Path(__file__).resolve().parent.parent
 BUILD = Path(os.environ.get("BUILD_DIR", ROOT / "build" / "release"))
+PATCHED_COPY = ROOT / "build" / "mutants"
+PROGRAMS = {"raft": "simulate", "two-phase": "explore_two_phase", "server": "simulate_server"}
 
 
-def built(target: str) -> str:
-    subprocess.run([ROOT / "scripts/build", target], check=True, stdout=sys.stderr)
-    found = [path for path in BUILD.rglob(target) if path.is_file() and os.access(path, os.X_OK)]
+def built(target: str, with_bugs: bool) -> str:
+    tree, build = ROOT, BUILD
+    if with_bugs:
+        # Its build folder has the usual place in the tree, so the compiler's cache serves both.
+        tree, build = PATCHED_COPY, PATCHED_COPY / "build" / "release"
+        mutants.update_copy(tree)
+    subprocess.run([tree / "scripts/build", target], check=True, stdout=sys.stderr,
+                   env=os.environ | {"BUILD_DIR": str(build)})
+    found = [path for path in build.rglob(target) if path.is_file() and os.access(path, os.X_OK)]
     if not found:
         sys.exit(f"{target} was not built")
     return str(found[0])
+
+
+def finds(program: str, bug: str, seeds: list[str]) -> bool:
+    """Prints the failure by which the simulator reports the bug. A crash does not count."""
+    run = subprocess.run([program, "--mutant", bug, *seeds], stdout=subprocess.PIPE, text=True)
+    failures = [line.removeprefix("FAILED ") for line in run.stdout.splitlines()
+                if line.startswith("FAILED ")]
+    print(f"{bug:30}", f"found by {failures[0]}" if failures
+          else f"NOT FOUND (exit status {run.returncode})", flush=True)
+    return bool(failures)
 
 
 def merged(outputs: list[str]) -> list[str]:
@@ -62,15 +84,20 @@ def main() -> int:
     parser.add_argument("--server", action="store_true")
     options = parser.parse_args()
 
-    if options.two_phase:
-        arguments = ["--mutants"] if options.mutants else []
-        return subprocess.run([built("explore_two_phase"), *arguments]).returncode
-
-    program = built("simulate_server" if options.server else "simulate")
+    simulator = "two-phase" if options.two_phase else "server" if options.server else "raft"
+    bugs = mutants.known_bugs(simulator)
+    if options.mutant and options.mutant not in bugs:
+        parser.error(f"the bugs of this simulator are: {', '.join(bugs)}")
+    program = built(PROGRAMS[simulator], with_bugs=bool(options.mutants or options.mutant))
     mutant = ["--mutant", options.mutant] if options.mutant else []
     if options.mutants:
         most = str(options.seeds or (100 if options.server else 10_000))
-        return subprocess.run([program, "--mutants", "--seeds", most, *mutant]).returncode
+        found = [finds(program, bug,
+                       [] if options.two_phase else ["--from", str(first), "--seeds", most])
+                 for bug, first in bugs.items() if options.mutant in (None, bug)]
+        return 0 if all(found) else 1
+    if options.two_phase:
+        return subprocess.run([program, *mutant]).returncode
     if options.seed is not None:
         trace = ["--trace"] if options.trace else []
         return subprocess.run([program, "--seed", str(options.seed), *trace, *mutant]).returncode

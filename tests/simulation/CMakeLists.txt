@@ -5,10 +5,17 @@ function(gavel_simulation_test name program)
   set_tests_properties(${name} PROPERTIES LABELS simulation TIMEOUT 3000)
 endfunction()
 
+# The simulator must find each planted bug (mutants/README.md). These tests share one patched copy of the
+# tree, in which scripts/simulate compiles their programs.
+function(gavel_mutants_test name)
+  gavel_test(${name} COMMAND nice ${PROJECT_SOURCE_DIR}/scripts/simulate --mutants ${ARGN})
+  set_tests_properties(${name} PROPERTIES LABELS simulation TIMEOUT 6000 RESOURCE_LOCK patched_copy)
+endfunction()
+
 # The Raft core over simulated disks, network and time.
 gavel_program(simulate NORMAL
-  SOURCES describe.cpp faults.cpp planted_mutant.cpp profile.cpp seed_runner.cpp sim_storage.cpp
-          simulate.cpp simulation.cpp state_machine.cpp
+  SOURCES describe.cpp faults.cpp profile.cpp seed_runner.cpp sim_storage.cpp simulate.cpp
+          simulation.cpp state_machine.cpp
   LINKS gavel_raft)
 
 add_dependencies(basic_programs simulate)
@@ -20,7 +27,7 @@ if(NOT GAVEL_SANITIZE)
     gavel_simulation_test(raft_seed_${seed} simulate --seed ${seed})
   endforeach()
   gavel_simulation_test(raft_campaign simulate --from 201 --seeds 1800)
-  gavel_simulation_test(raft_mutants simulate --mutants --seeds 10000)
+  gavel_mutants_test(raft_mutants)
 endif()
 
 add_subdirectory(two_phase)

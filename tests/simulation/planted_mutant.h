@@ -5,8 +5,9 @@
 namespace gavel {
 
 // The name of the one known bug that is switched on, or nothing.
-extern std::string_view planted_mutant;
+inline std::string_view planted_mutant;
 
+// The switch of a bug in a simulator, or in a patch of tests/simulation/mutants.
 inline bool mutated(std::string_view bug) {
     return bug == planted_mutant;
 }

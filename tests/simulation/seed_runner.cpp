@@ -1,11 +1,12 @@
 #include "tests/simulation/seed_runner.h"
 
-#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
+#include <string_view>
 
 #include "common/base/text.h"
+#include "tests/simulation/planted_mutant.h"
 
 namespace gavel::simulation {
 namespace {
@@ -15,24 +16,23 @@ struct Options {
     std::uint64_t from = 1;
     std::uint64_t step = 1;  // parallel jobs divide the seeds with it
     bool trace = false;
-    bool all_mutants = false;
-    std::size_t mutant = 0;
+    std::string_view mutant;  // in the command line
 };
 
 [[noreturn]] void usage() {
     std::fprintf(stderr,
                  "[--seeds N] [--from S] [--step K]   runs N seeds: S, S + K, …\n"
                  "--seed S [--trace]                  runs one seed, and prints its events\n"
-                 "--mutants [--seeds N]               plants each known bug: N seeds must find it\n"
-                 "--mutant NAME                       plants one\n");
+                 "--mutant NAME                       switches on a bug that scripts/simulate has "
+                 "planted\n");
     std::exit(2);
 }
 
-Options parse(const Simulator& simulator, int count, char** arguments) {
+Options parse(int count, char** arguments) {
     Options options;
     for (int i = 1; i < count; ++i) {
         const std::string name = arguments[i];
-        const auto value = [&]() -> std::string {
+        const auto value = [&]() -> std::string_view {
             if (++i >= count) usage();
             return arguments[i];
         };
@@ -52,15 +52,8 @@ Options parse(const Simulator& simulator, int count, char** arguments) {
             options.seeds = 1;
         } else if (name == "--trace") {
             options.trace = true;
-        } else if (name == "--mutants") {
-            options.all_mutants = true;
         } else if (name == "--mutant") {
-            const auto& mutants = simulator.mutants;
-            const auto found = std::find_if(
-                mutants.begin(), mutants.end(),
-                [wanted = value()](const KnownBug& bug) { return bug.name == wanted; });
-            if (found == mutants.end()) usage();
-            options.mutant = static_cast<std::size_t>(found - mutants.begin());
+            options.mutant = value();
         } else {
             usage();
         }
@@ -68,44 +61,18 @@ Options parse(const Simulator& simulator, int count, char** arguments) {
     return options;
 }
 
-bool finds(const Simulator& simulator, const Options& options, std::size_t mutant) {
-    const auto& [bug, first_seed] = simulator.mutants[mutant];
-    const char* const name = bug.c_str();
-    for (std::uint64_t seed = first_seed; seed < first_seed + options.seeds; ++seed) {
-        const auto failure = simulator.run(seed, mutant, false);
-        if (!failure) continue;
-        std::printf("%-26s found by seed %s: %s\n", name, std::to_string(seed).c_str(),
-                    failure->c_str());
-        std::fflush(stdout);
-        return true;
-    }
-    std::printf("%-26s NOT FOUND\n", name);
-    std::fflush(stdout);
-    return false;
-}
-
-int run_mutants(const Simulator& simulator, const Options& options) {
-    bool all = true;
-    for (std::size_t mutant = 1; mutant < simulator.mutants.size(); ++mutant) {
-        if (options.mutant != 0 && options.mutant != mutant) continue;
-        all = finds(simulator, options, mutant) && all;
-    }
-    return all ? 0 : 1;
-}
-
 }  // namespace
 
 int run_seeds(const Simulator& simulator, int count, char** arguments) {
-    const auto options = parse(simulator, count, arguments);
-    if (options.all_mutants) return run_mutants(simulator, options);
+    const auto options = parse(count, arguments);
+    planted_mutant = options.mutant;
     const auto begin = std::chrono::steady_clock::now();
     for (std::uint64_t i = 0; i < options.seeds; ++i) {
         const auto seed = std::to_string(options.from + i * options.step);
-        const auto failure =
-            simulator.run(options.from + i * options.step, options.mutant, options.trace);
+        const auto failure = simulator.run(options.from + i * options.step, options.trace);
         if (!failure) continue;
         const auto planted =
-            options.mutant == 0 ? "" : " --mutant " + simulator.mutants[options.mutant].name;
+            options.mutant.empty() ? "" : " --mutant " + std::string(options.mutant);
         std::printf("FAILED seed %s %s\nreplay: %s --seed %s --trace%s\n", seed.c_str(),
                     failure->c_str(), simulator.command.c_str(), seed.c_str(), planted.c_str());
         return 1;

@@ -26,5 +26,5 @@ if(NOT GAVEL_SANITIZE)
   # The seeds 13 to 400, in two processes.
   gavel_simulation_test(server_campaign_1 simulate_server --from 13 --seeds 194 --step 2)
   gavel_simulation_test(server_campaign_2 simulate_server --from 14 --seeds 194 --step 2)
-  gavel_simulation_test(server_mutants simulate_server --mutants --seeds 1000)
+  gavel_mutants_test(server_mutants --server --seeds 1000)
 endif()

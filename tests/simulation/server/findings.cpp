@@ -1,6 +1,8 @@
 #include "tests/simulation/server/findings.h"
 
+#include <algorithm>
 #include <iterator>
+#include <stdexcept>
 
 namespace gavel::server_simulation {
 
@@ -54,92 +56,88 @@ const char* name_of(Check check) {
 
 namespace {
 
-// Each planted bug with a seed that has found it within seconds. After a change of the servers it
-// may find another one: `scripts/simulate --server --mutants` prints the seeds that do.
-constexpr struct {
-    const char* name;
-    std::uint64_t quick_seed;
-} planted_bugs[] = {
-    {"none", 1},
-    {"lost_answer", 1},
-    {"ignored_syncs", 2},
-    {"refused_but_applied", 21},
-    {"changed_key", 3},
-    {"dropped_condition", 1},
-    {"fast_clock", 2},
-    {"lost_event", 1},
-    {"repeated_event", 2},
-    {"wrong_receipt", 1},
-    {"unreachable_gateways", 2},
-    {"dropped_suspension", 1},
-    {"dropped_revocation", 2},
-    {"forgotten_limit", 1},
-    {"waits_for_lost_entry", 26},
-    {"stamps_by_wall_clock", 58},
-    {"outages_end_lots", 1},
-    {"steps_end_lots", 1},
-    {"condition_before_key", 2},
-    {"lock_forgets_condition", 260},
-    {"lock_outlives_deadline", 1},
-    {"key_is_free_until_commit", 25},
-    {"late_commit_succeeds", 28},
-    {"locks_are_waited_out", 590},
-    {"suspensions_come_late", 14},
-    {"wins_are_free", 1},
-    {"snapshots_lack_credentials", 2},
-    {"snapshots_lack_images", 5},
-    {"records_lack_donors", 4},
-    {"winners_keep_debts", 23},
-    {"keys_on_disk_are_new", 1},
-    {"batches_ignore_addresses", 1},
-    {"records_stay_in_memory", 1},
-    {"deleted_keep_records", 1},
-    {"mails_get_one_attempt", 1},
-    {"invoices_keep_lost_lots", 9},
-    {"stocks_are_oversold", 2},
-    {"halls_are_oversold", 1},
-    {"empty_invoices_take_numbers", 1},
-    {"payments_replace_earlier", 1},
-    {"late_cards_are_dropped", 4},
-    {"refunds_lack_keys", 5},
-    {"charges_overlap", 26},
-    {"consents_forget_charges", 3},
-    {"cash_ignores_charges", 51},
-    {"charges_leave_pages_open", 5},
-    {"late_orders_are_oversold", 4},
-    {"blocks_hold_two_lots", 1},
-    {"stale_acts_count", 2},
-    {"receipts_are_never_corrected", 1},
-    {"corrections_join_givers", 1},
-    {"corrections_redate_gifts", 1},
-    {"hammers_open_secrets", 1},
-    {"needs_every_participant", 2},
-    {"edits_need_no_vote", 1},
-    {"abort_is_sent_once", 1},
-    {"change_without_majority", 34},
-    {"forgets_acknowledged", 15},
-    {"promotes_in_order", 42},
-    {"runs_on_removed", 31},
-    {"refuses_new_leaders", 5},
-    {"uncalled_leader_stays", 4},
-    {"restores_share_generation", 1},
-    {"waiting_lots_end", 1},
-    {"receipts_ignore_restores", 1},
-    {"reads_after_lost_answer", 2},
-    {"trusts_conflicts", 16},
-    {"extends_batches", 2},
-    {"trusts_reads", 67},
+constexpr std::string_view bug_names[] = {
+    "none",
+    "lost_answer",
+    "ignored_syncs",
+    "refused_but_applied",
+    "changed_key",
+    "dropped_condition",
+    "fast_clock",
+    "lost_event",
+    "repeated_event",
+    "wrong_receipt",
+    "unreachable_gateways",
+    "dropped_suspension",
+    "dropped_revocation",
+    "forgotten_limit",
+    "waits_for_lost_entry",
+    "stamps_by_wall_clock",
+    "outages_end_lots",
+    "steps_end_lots",
+    "condition_before_key",
+    "lock_forgets_condition",
+    "lock_outlives_deadline",
+    "key_is_free_until_commit",
+    "late_commit_succeeds",
+    "locks_are_waited_out",
+    "suspensions_come_late",
+    "wins_are_free",
+    "snapshots_lack_credentials",
+    "snapshots_lack_images",
+    "records_lack_donors",
+    "winners_keep_debts",
+    "keys_on_disk_are_new",
+    "batches_ignore_addresses",
+    "records_stay_in_memory",
+    "deleted_keep_records",
+    "mails_get_one_attempt",
+    "invoices_keep_lost_lots",
+    "stocks_are_oversold",
+    "halls_are_oversold",
+    "empty_invoices_take_numbers",
+    "payments_replace_earlier",
+    "late_cards_are_dropped",
+    "refunds_lack_keys",
+    "charges_overlap",
+    "consents_forget_charges",
+    "cash_ignores_charges",
+    "charges_leave_pages_open",
+    "late_orders_are_oversold",
+    "blocks_hold_two_lots",
+    "stale_acts_count",
+    "receipts_are_never_corrected",
+    "corrections_join_givers",
+    "corrections_redate_gifts",
+    "hammers_open_secrets",
+    "needs_every_participant",
+    "edits_need_no_vote",
+    "abort_is_sent_once",
+    "change_without_majority",
+    "forgets_acknowledged",
+    "promotes_in_order",
+    "runs_on_removed",
+    "refuses_new_leaders",
+    "uncalled_leader_stays",
+    "restores_share_generation",
+    "waiting_lots_end",
+    "receipts_ignore_restores",
+    "reads_after_lost_answer",
+    "trusts_conflicts",
+    "extends_batches",
+    "trusts_reads",
 };
-static_assert(std::size(planted_bugs) == static_cast<std::size_t>(PlantedBug::count_));
+static_assert(std::size(bug_names) == static_cast<std::size_t>(PlantedBug::count_));
 
 }  // namespace
 
-const char* name_of(PlantedBug bug) {
-    return planted_bugs[static_cast<int>(bug)].name;
-}
-
-std::uint64_t quick_seed_of(PlantedBug bug) {
-    return planted_bugs[static_cast<int>(bug)].quick_seed;
+PlantedBug bug_named(std::string_view name) {
+    if (name.empty()) return PlantedBug::none;
+    const auto* const found = std::ranges::find(bug_names, name);
+    if (found == std::end(bug_names)) {
+        throw std::invalid_argument("there is no planted bug " + std::string(name));
+    }
+    return static_cast<PlantedBug>(found - std::begin(bug_names));
 }
 
 bool needs_accounts(PlantedBug bug) {

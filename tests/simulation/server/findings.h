@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace gavel::server_simulation {
 
@@ -56,7 +57,8 @@ enum class Check : std::uint8_t {
 };
 const char* name_of(Check check);
 
-// Known bugs, each with the checks that find it. The simulator must find all of them.
+// Known bugs, each with the checks that find it. The simulator must find all of them. Those of the
+// product are patches in tests/simulation/mutants.
 enum class PlantedBug : std::uint8_t {
     none,
     // In the simulated clients, networks and machines:
@@ -142,9 +144,8 @@ enum class PlantedBug : std::uint8_t {
     trusts_reads,             // entries count as safe when they were read, without a write
     count_,
 };
-const char* name_of(PlantedBug bug);
-// The search for a seed that finds the bug begins here, so that it is short.
-std::uint64_t quick_seed_of(PlantedBug bug);
+// "" is PlantedBug::none. Throws std::invalid_argument for an unknown name.
+PlantedBug bug_named(std::string_view name);
 // The bug can occur only in a world with accounts, or with coordinators of two-phase commit.
 bool needs_accounts(PlantedBug bug);
 bool needs_coordinators(PlantedBug bug);

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "common/logging/logging.h"
+#include "tests/simulation/planted_mutant.h"
 #include "tests/simulation/seed_runner.h"
 #include "tests/simulation/server/sim_disk.h"
 #include "tests/simulation/server/world.h"
@@ -72,12 +73,8 @@ int main(int count, char** arguments) {
     Statistics sum;
     gavel::simulation::Simulator simulator;
     simulator.command = "scripts/simulate --server";
-    for (int bug = 0; bug < static_cast<int>(PlantedBug::count_); ++bug) {
-        const auto planted = static_cast<PlantedBug>(bug);
-        simulator.mutants.push_back({name_of(planted), quick_seed_of(planted)});
-    }
-    simulator.run = [&sum](std::uint64_t seed, std::size_t bug, bool trace) {
-        return failure_of(seed, static_cast<PlantedBug>(bug), trace, sum);
+    simulator.run = [&sum](std::uint64_t seed, bool trace) {
+        return failure_of(seed, bug_named(gavel::planted_mutant), trace, sum);
     };
     simulator.print_statistics = [&sum] { print(sum); };
     return run_seeds(simulator, count, arguments);

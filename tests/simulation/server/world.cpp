@@ -7,7 +7,6 @@
 
 #include "common/base/json.h"
 #include "common/http/headers.h"
-#include "tests/simulation/planted_mutant.h"
 #include "tests/simulation/server/blocked_leader.h"
 #include "tests/simulation/server/checks.h"
 #include "tests/simulation/server/clients.h"
@@ -231,7 +230,6 @@ World::World(std::uint64_t seed, PlantedBug bug, bool trace)
         }
     });
     network_.loses_answers_of_gateways = bug_ == PlantedBug::lost_answer;
-    planted_mutant = name_of(bug_);
     build();
 }
 

@@ -4,5 +4,5 @@ gavel_program(explore_two_phase NORMAL SOURCES ../planted_mutant.cpp explore_two
 
 if(NOT GAVEL_SANITIZE)
   gavel_simulation_test(two_phase_exploration explore_two_phase)
-  gavel_simulation_test(two_phase_mutants explore_two_phase --mutants)
+  gavel_mutants_test(two_phase_mutants --two-phase)
 endif()
