@@ -1,6 +1,8 @@
 #include "services/auction/lot_json/fees_json.h"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <cmath>
 
 #include "common/base/json_writer.h"
@@ -14,12 +16,10 @@ constexpr double thousandths = 1'000;
 // least `least` digits are written after the point.
 void append_fixed(std::string& out, Units number, std::size_t decimals, std::size_t least) {
     if (number < 0) out += '-';
-    std::string digits;
-    for (Units rest = number < 0 ? -number : number; rest > 0 || digits.size() <= decimals;
-         rest /= 10) {
-        digits += static_cast<char>('0' + static_cast<int>(rest % 10));
-    }
-    std::reverse(digits.begin(), digits.end());
+    std::array<char, 39> text;  // the digits of 128 bits
+    std::string digits(text.data(),
+                       std::to_chars(text.begin(), text.end(), number < 0 ? -number : number).ptr);
+    if (digits.size() <= decimals) digits.insert(0, decimals + 1 - digits.size(), '0');
     const std::size_t point = digits.size() - decimals;
     while (digits.size() > point + least && digits.back() == '0') digits.pop_back();
     if (digits.size() > point) digits.insert(point, 1, '.');
