@@ -124,6 +124,16 @@ TEST_CASE("only a service may send more than 50,000 values") {
     CHECK_NOTHROW(limit_json_values(JSONRequest("POST", "/picture", "RIFF" + with(50'001))));
 }
 
+TEST_CASE("limit_json_values() leaves the document of a long body to the next service") {
+    const std::string body = R"({"a":")" + std::string(20'000, 'x') + R"("})";
+    const JSONRequest checked("POST", "/x", body);
+    limit_json_values(checked);
+    JSONRequest passed_on("POST", "/x", body);
+    passed_on.reuse(checked.long_body());
+    CHECK(json_text(passed_on.object()) == body);
+    CHECK(&passed_on.object() == &checked.object());
+}
+
 TEST_CASE("each object of a client may have 1,000 members") {
     const std::string members = R"("a":{"b":0})" + repeated(R"(,"a":{"b":0})", 999);
     CHECK(outcome('{' + members + '}').front() == '{');
