@@ -1,39 +1,48 @@
-gavel_compile_alone(event_feed_test.cpp rules_input_test.cpp auction_house_test.cpp auction_handler_test.cpp daily_heads_test.cpp archive_test.cpp)
+gavel_compile_alone(
+    log/archive_test.cpp log/auction_house_test.cpp log/event_feed_test.cpp
+    lots/auction_handler_test.cpp lots/rules_input_test.cpp proofs/daily_heads_test.cpp)
 gavel_unit_test(auction_test
-  SOURCES auction_book_test.cpp idempotency_test.cpp key_batches_test.cpp
-          transactions_test.cpp ballots_test.cpp lock_queue_test.cpp command_test.cpp
-          auction_house_test.cpp event_feed_test.cpp
-          auction_handler_test.cpp proof_answers_test.cpp receipt_answers_test.cpp refused_bids_test.cpp
-          rules_input_test.cpp authorization_test.cpp accounts_handler_test.cpp
-          image_file_test.cpp image_library_test.cpp record_store_test.cpp
-          feed_values_test.cpp rival_bids_test.cpp
+  SOURCES
+    accounts/accounts_handler_test.cpp accounts/authorization_test.cpp
+    accounts/record_store_test.cpp bids/refused_bids_test.cpp bids/rival_bids_test.cpp
+    book/auction_book_test.cpp book/command_test.cpp book/idempotency_test.cpp
+    book/key_batches_test.cpp log/auction_house_test.cpp log/event_feed_test.cpp
+    log/feed_values_test.cpp lots/auction_handler_test.cpp lots/image_file_test.cpp
+    lots/image_library_test.cpp lots/rules_input_test.cpp proofs/proof_answers_test.cpp
+    proofs/receipt_answers_test.cpp transactions/ballots_test.cpp transactions/lock_queue_test.cpp
+    transactions/transactions_test.cpp
   LINKS gavel_auction gavel_host)
 target_compile_definitions(auction_test PRIVATE
   GAVEL_AUCTION_FIXTURES="${CMAKE_CURRENT_SOURCE_DIR}/fixtures")
 
 # Auctions with rules.
 gavel_unit_test(ruled_auction_test
-  SOURCES ruled_book_test.cpp ruled_book_properties_test.cpp proof_test.cpp
-          daily_heads_test.cpp admission_test.cpp accounts_test.cpp
-          clock_offset_test.cpp extension_test.cpp edit_test.cpp settlement_test.cpp
-          archive_test.cpp format_test.cpp people_book_test.cpp
+  SOURCES
+    accounts/accounts_test.cpp accounts/people_book_test.cpp bids/admission_test.cpp
+    book/format_test.cpp log/archive_test.cpp log/clock_offset_test.cpp lots/edit_test.cpp
+    lots/extension_test.cpp lots/ruled_book_properties_test.cpp lots/ruled_book_test.cpp
+    lots/settlement_test.cpp proofs/daily_heads_test.cpp proofs/proof_test.cpp
   LINKS gavel_auction gavel_host)
 
 gavel_unit_test(sale_test
-  SOURCES ledger_archive_test.cpp items_test.cpp payments_test.cpp
-          live_test.cpp live_properties_test.cpp
-          sales_test.cpp corrections_test.cpp invoices_test.cpp sale_properties_test.cpp
-          lot_fields_test.cpp secret_amounts_test.cpp merging_test.cpp persons_test.cpp
-          gift_receipts_test.cpp reductions_test.cpp guests_test.cpp corrected_gifts_test.cpp
-          event_mails_test.cpp paid_bills_test.cpp paid_lots_test.cpp undoing_test.cpp included_tax_test.cpp
-          raised_test.cpp catalogue_changes_test.cpp
-          live_editions_test.cpp outcome_cases_test.cpp presentation_test.cpp seats_test.cpp
-          dishonest_house_test.cpp copies_test.cpp restore_wait_test.cpp delivery_test.cpp
-          outages_test.cpp schedules_test.cpp
+  SOURCES
+    accounts/merging_test.cpp accounts/persons_test.cpp bids/live_editions_test.cpp
+    bids/live_properties_test.cpp bids/live_test.cpp book/outcome_cases_test.cpp
+    gifts/corrected_gifts_test.cpp gifts/gift_receipts_test.cpp guests/guests_test.cpp
+    invoices/delivery_test.cpp invoices/invoices_test.cpp invoices/ledger_archive_test.cpp
+    invoices/reductions_test.cpp items/included_tax_test.cpp items/items_test.cpp
+    log/outages_test.cpp log/restore_wait_test.cpp lots/copies_test.cpp lots/corrections_test.cpp
+    lots/lot_fields_test.cpp mails/event_mails_test.cpp payments/paid_bills_test.cpp
+    payments/paid_lots_test.cpp payments/payments_test.cpp payments/undoing_test.cpp
+    proofs/dishonest_house_test.cpp proofs/secret_amounts_test.cpp sales/catalogue_changes_test.cpp
+    sales/presentation_test.cpp sales/raised_test.cpp sales/sale_properties_test.cpp
+    sales/sales_test.cpp sales/schedules_test.cpp tickets/seats_test.cpp
   LINKS gavel_auction_house)
 
-gavel_unit_test(cards_test SOURCES cards_test.cpp saved_cards_test.cpp card_refusals_test.cpp
-  found_money_test.cpp purchases_test.cpp
+gavel_unit_test(cards_test
+  SOURCES
+    cards/card_refusals_test.cpp cards/cards_test.cpp cards/found_money_test.cpp
+    cards/saved_cards_test.cpp items/purchases_test.cpp
   LINKS gavel_auction_cards)
 
 # scripts/test --label book

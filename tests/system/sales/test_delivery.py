@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Delivery through the API: rights, open work, mails, erasure and a restore. The rules themselves
-are in tests/auction/delivery_test.cpp."""
+are in tests/auction/invoices/delivery_test.cpp."""
 
 from __future__ import annotations
 

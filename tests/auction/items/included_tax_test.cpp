@@ -7,21 +7,22 @@
 namespace gavel::auction {
 namespace {
 
-constexpr std::int64_t penny = GalaBook::pound / 100;
+constexpr std::int64_t one_penny = GalaBook::pound / 100;
 
 // The price of a seat includes 19 % tax.
 struct GrossSeats : GalaBook {
     explicit GrossSeats(std::int64_t pence) : GalaBook(format_version, 19'000) {
-        done(
-            {.action = SetItem{
-                 .sale_id = id, .item = seat, .price = pence * penny, .price_includes_tax = true}});
+        done({.action = SetItem{.sale_id = id,
+                                .item = seat,
+                                .price = pence * one_penny,
+                                .price_includes_tax = true}});
     }
     std::int64_t total_pence() const {
-        return static_cast<std::int64_t>(position_of(sale_at(id), party()).total() / penny);
+        return static_cast<std::int64_t>(position_of(sale_at(id), party()).total() / one_penny);
     }
     std::int64_t tax_pence() const {
         return static_cast<std::int64_t>(position_of(sale_at(id), party()).taxes[19'000].tax /
-                                         penny);
+                                         one_penny);
     }
 };
 
@@ -36,7 +37,7 @@ TEST_CASE("included tax: an order costs exactly its price times the quantity") {
     GrossSeats g(10'000);
     g.book_seats(2);
     CHECK(g.tax_pence() == 3'193);
-    CHECK(g.item(GalaBook::seat).total == 16'807 * penny);
+    CHECK(g.item(GalaBook::seat).total == 16'807 * one_penny);
     g.check_proofs();
 }
 
@@ -63,7 +64,7 @@ TEST_CASE("included tax: an exempt buyer pays the net price, and an issued order
     g.done(
         {.action = SetItem{.sale_id = g.id, .item = GalaBook::seat, .price_includes_tax = false}});
     CHECK(g.total_pence() == 11'900);
-    g.done({.action = PlaceOrder{g.id, "#1", GalaBook::seat, 1, 11'900 * penny}});
+    g.done({.action = PlaceOrder{g.id, "#1", GalaBook::seat, 1, 11'900 * one_penny}});
     CHECK(g.total_pence() == 11'900 + 14'161);
 }
 

@@ -12,7 +12,7 @@ namespace {
 using nlohmann::json;
 
 // An auction, a bid that it has accepted, and a request that it then refuses.
-struct Row {
+struct RefusalRow {
     const char* rules;     // beside name and starting_bid 50
     const char* done;      // the body of an accepted bid; "": none
     std::int64_t seconds;  // the time between them
@@ -35,7 +35,7 @@ Headers sender_of(const std::string& text) {
 }
 
 TEST_CASE("each rule refuses with its own error text") {
-    const Row rows[] = {
+    const RefusalRow rows[] = {
         // maximum bids
         {R"("increments":5)", "", 0, "bid", R"({"bidder":"ann","max_amount":60})", 409,
          R"({"error":"this auction takes no maximum bids","code":"no_maximums"})"},

@@ -236,7 +236,7 @@ TEST_CASE("images survive a restart, and removed ones are deleted from the disk"
 
 // ---- Over HTTP ----------------------------------------------------------------------------------
 
-struct Service {
+struct ImageService {
     AccessMode mode = AccessMode::open;
     testing::WaitingScheduler scheduler = {};
     testing::TestHost host{scheduler};
@@ -258,7 +258,7 @@ std::string create_with(const std::string& hash) {
 }
 
 TEST_CASE("an image can be uploaded, shown, named by an auction, and removed for ever") {
-    Service service;
+    ImageService service;
     const std::string file = testing::webp(testing::webp_image(30, 40));
     const std::string hash = sha256_text(file);
     CHECK(service.send("GET", "/images/" + hash)->status() == 404);
@@ -285,7 +285,7 @@ TEST_CASE("an image can be uploaded, shown, named by an auction, and removed for
 }
 
 TEST_CASE("a node says that it does not have a image, although the house names it") {
-    Service service;
+    ImageService service;
     const std::string hash(64, 'a');
     CHECK(service.send("PUT", "/house", R"({"logo":")" + hash + "\"}", testing::as_operator())
               ->status() == 200);
@@ -295,7 +295,7 @@ TEST_CASE("a node says that it does not have a image, although the house names i
 }
 
 TEST_CASE("with accounts, only people who can create auctions can upload images") {
-    Service service{AccessMode::accounts};
+    ImageService service{AccessMode::accounts};
     CHECK(service.send("POST", "/images", testing::jpeg(10, 10))->status() == 401);
     CHECK(
         service.send("POST", "/images", testing::jpeg(10, 10), testing::as_operator())->status() ==
@@ -303,7 +303,7 @@ TEST_CASE("with accounts, only people who can create auctions can upload images"
 }
 
 TEST_CASE("a client can upload only so much within a day") {
-    Service service;
+    ImageService service;
     const std::string large(1024 * 1024, ' ');
     for (std::uint64_t sent = 0; sent < limits::image_tokens_a_day; sent += 1'024) {
         REQUIRE(service.send("POST", "/images", large)->status() == 415);
