@@ -81,12 +81,19 @@ const Sale* sale_of_written_lot(const Action& action, const Auction* auction,
     return edits ? book.sales().find(auction->sale_id()) : nullptr;
 }
 
-// Nothing unless the command is a bid of an amount on a live lot.
-std::optional<RivalBids::Ask> ask_of(const Command& command, const AuctionBook& book) {
+// Null unless the command is a bid on a live lot.
+const Auction* live_lot_of(const Command& command, const AuctionBook& book) {
     const auto* const bid = std::get_if<PlaceBid>(&command.action);
-    const Auction* const lot = bid && !bid->is_maximum ? book.find(bid->auction_id) : nullptr;
-    if (lot == nullptr || lot->live() == nullptr) return std::nullopt;
-    return RivalBids::Ask(lot->id, bid->amount.units);
+    const Auction* const lot = bid != nullptr ? book.find(bid->auction_id) : nullptr;
+    return lot != nullptr && lot->live() != nullptr ? lot : nullptr;
+}
+
+// Nothing unless the command is a bid of an amount on a live lot. `live_lot` is its live_lot_of().
+std::optional<RivalBids::Ask> ask_of(const Command& command, const Auction* live_lot) {
+    if (live_lot == nullptr) return std::nullopt;
+    const auto* const bid = std::get_if<PlaceBid>(&command.action);
+    if (bid->is_maximum) return std::nullopt;
+    return RivalBids::Ask(live_lot->id, bid->amount.units);
 }
 
 // True if the right to perform the action depends on what the book knows about the caller or about
@@ -106,6 +113,20 @@ bool grants_access(const Action& action) {
            action.is<ConsentToCharges>();
 }
 
+// `time_us` serves admission only; the house sets the time again when it appends the command.
+Command command_of(Action&& action, const CallingAccount& caller, std::int64_t time_us) {
+    Command command{.action = std::move(action)};
+    if (caller.role) command.caller = caller.name();
+    if (grants_access(command.action)) command.if_credential = caller.credential;
+    command.time_us = time_us;
+    return command;
+}
+
+// Null unless the request is a step of a transaction.
+const TransactionStep* transaction_step_of(const JSONRequest* request) {
+    return request != nullptr ? dynamic_cast<const TransactionStep*>(request->context()) : nullptr;
+}
+
 // A route can read another action from the same request, as after a change of a sale's defaults.
 // Throws HTTPError.
 void add_ballot(const TransactionStep& step, Command& command) {
@@ -116,6 +137,15 @@ void add_ballot(const TransactionStep& step, Command& command) {
     }
     command.ballot = step.ballot;
     command.ballot->kind = *kind;
+}
+
+// Replaces the names in the action by those under which its auction knows the same persons. This
+// must follow Submitter::read_keys(), so that a repeated request has the same fingerprint even if
+// the auction has learned another spelling of the name since.
+void use_known_names(Action& action, const Auction* auction, AccessMode mode,
+                     const LiveBook& live) {
+    if (mode == AccessMode::open && auction != nullptr) use_known_spelling(action, *auction, live);
+    use_names_on_lot(action, auction, live.book().accounts());
 }
 
 // For a refusal without a log entry, which a deposed leader would decide from an outdated book.
@@ -155,49 +185,58 @@ void Submitter::Reply::operator()(Response&& response) const {
 
 void Submitter::submit(const Caller& sender, const JSONRequest* request, Action action,
                        Render render, const Responder& respond) {
-    const SubmitError missing =
-        needs_current_book(sender, action) ? house_.not_caught_up() : SubmitError::none;
-    if (missing != SubmitError::none) {
-        respond(answer_for(missing));
-        return;
-    }
-    const AuctionBook& book = house_.live().book();
+    if (refuse_if_book_is_behind(sender, action, respond)) return;
+
     const std::int64_t began_us = house_.scheduler().now_us();
-    const CallingAccount caller =
-        find_account(sender, book.accounts(), house_.clock().to_log_us(began_us));
+    const std::int64_t time_us = house_.clock().to_log_us(began_us);
+    const CallingAccount caller = find_account(sender, book().accounts(), time_us);
     const Auction* const auction = house_.live().find(auction_of(action));
     const AccessMode mode =
         auction != nullptr && auction->needs_account ? AccessMode::accounts : mode_;
-    const bool is_proved = name_check_.proves_right && !changes_sale(action, auction) &&
-                           mode == AccessMode::open &&
-                           name_check_.proves_right(request, caller, action, auction);
-    authorize(action, is_proved ? CallingAccount{Role::manager} : caller, mode, book, auction);
-    const Sale* const sale = sale_of_written_lot(action, auction, book);
-    if (sale != nullptr && request != nullptr && caller.role != Role::manager) {
-        require_consignor_fields(request->object(), auction == nullptr, *sale, caller);
-    }
+    const TransactionStep* const step = transaction_step_of(request);
+
+    check_rights(action, caller, request, auction, mode);
     complete_action(action, mode, house_);
-    Command command{.action = std::move(action)};
-    const auto* const step =
-        request != nullptr ? dynamic_cast<const TransactionStep*>(request->context()) : nullptr;
+    Command command = command_of(std::move(action), caller, time_us);
     if (step != nullptr) add_ballot(*step, command);
-    if (caller.role) command.caller = caller.name();
-    if (grants_access(command.action)) command.if_credential = caller.credential;
-    command.time_us = house_.clock().to_log_us(began_us);  // for admission; set again at append
     if (request != nullptr) read_keys(*request, caller, command);
-    // This must follow read_keys(), so that a repeated request has the same fingerprint even if the
-    // auction has learned another spelling of the name since.
-    if (mode == AccessMode::open && auction != nullptr) {
-        use_known_spelling(command.action, *auction, house_.live());
+    use_known_names(command.action, auction, mode, house_.live());
+
+    const bool needs_client = caller.number == house_account && command.idempotency;
+    Sender waiting{.client = needs_client ? client_of(*request) : std::string(),
+                   .began_us = began_us,
+                   .render = std::move(render),
+                   .reply = {caller, respond},
+                   .salts = {command.action, auction},
+                   .trace = request != nullptr ? request->trace() : nullptr,
+                   .vote = step != nullptr ? step->vote : nullptr};
+    admit(std::move(command), std::move(waiting));
+}
+
+// The order of the steps decides which refusal a command gets if several apply.
+void Submitter::admit(Command&& command, Sender&& sender) {
+    if (!book().batches_to_search(command).empty()) return search_key(std::move(command), sender);
+    if (refuse_if_on_hold(command, sender)) return;
+    if (refuse_if_above_ceiling(command, sender)) return;
+    if (answer_if_final(command, sender)) return;
+
+    const Auction* const live_lot = live_lot_of(command, book());
+    if (live_lot != nullptr) {
+        watch_for_late_bid(command, sender);
+        if (refuse_if_missed(command, *live_lot, sender)) return;
     }
-    use_names_on_lot(command.action, auction, book.accounts());
-    const bool is_house = caller.number == house_account;
-    std::string client = is_house && command.idempotency ? client_of(*request) : "";
-    const SaltHeader salts(command.action, auction);
-    admit(std::move(command),
-          {std::move(client), began_us, std::move(render), Reply{caller, respond}, salts,
-           request != nullptr ? request->trace() : nullptr, 0,
-           step != nullptr ? step->vote : nullptr});
+
+    if (sender.vote) return sender.reply(sender.vote(command, for_current_leader(sender.render)));
+    if (refuse_if_without_votes(command, sender)) return;
+    if (refuse_if_logged_only_for_key(command, sender)) return;
+
+    const auto ask = ask_of(command, live_lot);
+    if (ask && sender.waits < limits::max_waits_for_rivals && rivals_.can_wait(*ask)) {
+        return wait_for_rival(*ask, std::move(command), std::move(sender));
+    }
+
+    if (refuse_if_over_key_quota(command, sender)) return;
+    append(std::move(command), std::move(sender), ask);
 }
 
 Task<Response> Submitter::submit(const Caller& sender, const JSONRequest* request, Action action,
@@ -224,123 +263,38 @@ Task<LogResult> Submitter::find_outcome(const JSONRequest& request, const Callin
     if (caller.role) command.caller = caller.name();
     command.action = std::move(action);
     read_keys(request, caller, command);
-    const AuctionBook& book = house_.live().book();
-    if (!book.batches_to_search(command).empty()) {
+    if (!book().batches_to_search(command).empty()) {
         return task_from<LogResult>([&](const auto& done) {
             house_.search_key(std::move(command), done,
                               [done](const Command&) { done(SubmitError::none, nullptr); });
         });
     }
-    const auto first = book.first_outcome(command);
+    const auto first = book().first_outcome(command);
     return ready(LogResult(SubmitError::none, first ? &*first : nullptr));
 }
 
-// Searches the batches on disk for the command's idempotency key. This must happen before any check
-// refuses the command, because the first command with this key may have been accepted.
-void Submitter::search_key(Command command, const Sender& sender) {
-    house_.search_key(
-        std::move(command),
-        [this, alive = alive_, sender](SubmitError refusal, const Outcome* first) {
-            if (first == nullptr || !*alive) return sender.reply(answer_for(refusal));
-            answer(sender.render, sender.salts, *first, true, sender.reply);
-        },
-        [this, alive = alive_, sender](Command searched) {
-            if (*alive) admit(std::move(searched), sender);
-        });
+// ---- The steps of submit() ----------------------------------------------------------------------
+
+bool Submitter::refuse_if_book_is_behind(const Caller& sender, const Action& action,
+                                         const Responder& respond) const {
+    if (!needs_current_book(sender, action)) return false;
+    const SubmitError missing = house_.not_caught_up();
+    if (missing == SubmitError::none) return false;
+    respond(answer_for(missing));
+    return true;
 }
 
-void Submitter::admit(Command&& command, Sender sender) {
-    const AuctionBook& book = house_.live().book();
-    if (!book.batches_to_search(command).empty()) return search_key(std::move(command), sender);
-    const CallingAccount& caller = sender.reply.caller;
-    const std::int64_t began_us = sender.began_us;
-    Render& render = sender.render;
-    const Reply& reply = sender.reply;
-    const SubmitError hold = house_.hold_on(command);
-    if (hold != SubmitError::none && !book.first_outcome(command)) return reply(answer_for(hold));
-    if (house_.rules_version() < Command::rules_of_0_8) {
-        const auto refused = check_and_remove_ceiling(command, book);
-        if (refused) return reply(for_current_leader(render)(*refused));
+void Submitter::check_rights(Action& action, const CallingAccount& caller,
+                             const JSONRequest* request, const Auction* auction,
+                             AccessMode mode) const {
+    const bool is_proved = name_check_.proves_right && !changes_sale(action, auction) &&
+                           mode == AccessMode::open &&
+                           name_check_.proves_right(request, caller, action, auction);
+    authorize(action, is_proved ? CallingAccount{Role::manager} : caller, mode, book(), auction);
+    const Sale* const sale = sale_of_written_lot(action, auction, book());
+    if (sale != nullptr && request != nullptr && caller.role != Role::manager) {
+        require_consignor_fields(request->object(), auction == nullptr, *sale, caller);
     }
-    if (answer_if_final(command, sender) || answer_if_missed(command, sender)) return;
-    if (sender.vote) return reply(sender.vote(command, for_current_leader(render)));
-    if (!command.ballot && lacks_votes(book, command)) {
-        const Outcome refused{.index = book.last_index(), .code = OutcomeCode::needs_transaction};
-        return reply(for_current_leader(render)(refused));
-    }
-    if (command.idempotency && cannot_spend(caller, book.accounts())) {
-        Command without_key = command;
-        without_key.idempotency.reset();
-        if (answer_if_final(without_key, sender)) return;
-    }
-    const auto ask = ask_of(command, book);
-    if (ask && sender.waits < limits::max_waits_for_rivals && rivals_.can_wait(*ask)) {
-        return wait_for_rival(*ask, std::move(command), std::move(sender));
-    }
-    if (command.idempotency && !take_key(sender, command)) {
-        Response refusal = answer_for(SubmitError::key_quota);
-        if (caller.number != house_account) {
-            refusal.headers.set("Retry-After",
-                                std::to_string(KeyQuota::seconds_to_next_day(began_us)));
-        }
-        return reply(std::move(refusal));
-    }
-    Done done = [this, alive = alive_, counts = BidMetrics::counts(command), began_us,
-                 has_key = command.idempotency.has_value(), render = std::move(render),
-                 salts = sender.salts, reply](SubmitError refusal, const Outcome* outcome) {
-        if (counts && *alive) {
-            bids_.note(outcome);
-            if (outcome != nullptr) {
-                bids_.note_duration(house_.scheduler().now_us() - began_us);
-            }
-        }
-        if (outcome == nullptr || !*alive) {
-            reply(answer_for(refusal));
-        } else {
-            answer(render, salts, *outcome, has_key && outcome->is_replayed, reply);
-        }
-    };
-    if (sender.trace) done = with_trace(sender.trace, std::move(done));
-    if (ask && rivals_.begin(*ask)) {
-        done = [this, alive = alive_, begun = *ask, first = std::move(done)](
-                   SubmitError refusal, const Outcome* outcome) {
-            first(refusal, outcome);
-            if (*alive) rivals_.decided(begun);
-        };
-    }
-    std::vector<Digest> images = images_in(command.action);
-    if (images.empty()) return house_.submit(std::move(command), std::move(done));
-    tasks_.add(submit_with_images(std::move(images), std::move(command), std::move(done), reply));
-}
-
-Task<> Submitter::submit_with_images(std::vector<Digest> images, Command command, Done done,
-                                     Reply reply) {
-    std::optional<Response> refusal = co_await image_library_.require(std::move(images));
-    if (refusal) {
-        reply(std::move(*refusal));
-    } else {
-        house_.submit(std::move(command), std::move(done));
-    }
-}
-
-Done Submitter::with_trace(std::shared_ptr<Trace> trace, Done done) const {
-    return [this, alive = alive_, trace = std::move(trace), done = std::move(done),
-            began_us = house_.scheduler().now_us()](SubmitError refusal, const Outcome* outcome) {
-        if (outcome != nullptr && *alive) {
-            const auto write_us = house_.recent_writes().duration_us(outcome->index);
-            if (write_us && !outcome->is_replayed) trace->add("log_write", *write_us);
-            trace->add("log_commit", house_.scheduler().now_us() - began_us);
-            trace->note_index(outcome->index);
-        }
-        done(refusal, outcome);
-    };
-}
-
-void Submitter::wait_for_rival(const RivalBids::Ask& ask, Command command, Sender sender) {
-    ++sender.waits;
-    rivals_.wait(ask, [this, command = std::move(command), sender = std::move(sender)]() mutable {
-        admit(std::move(command), std::move(sender));
-    });
 }
 
 void Submitter::read_keys(const JSONRequest& request, const CallingAccount& caller,
@@ -358,29 +312,49 @@ void Submitter::read_keys(const JSONRequest& request, const CallingAccount& call
     if (is_transaction && command.session) {
         command.session->fingerprint = fingerprint_of(command.action);
     }
-    match_older_fingerprint(command, house_.live().book(), request);
+    match_older_fingerprint(command, book(), request);
 }
 
-bool Submitter::take_key(const Sender& sender, const Command& command) {
-    const CallingAccount& caller = sender.reply.caller;
-    const std::uint64_t count = keys_in(command, house_.live().book());
-    const std::int64_t now_us = house_.scheduler().now_us();
-    if (caller.number == house_account) return key_quota_.take(sender.client, now_us, count);
-    const bool is_desk = works_at_desk(caller.role.value_or(Role::bidder));
-    return key_quota_.take(caller.number, now_us, count,
-                           is_desk ? limits::max_desk_keys_a_day : limits::max_account_keys_a_day);
+// ---- The steps of admit() -----------------------------------------------------------------------
+
+// Searches the batches on disk for the command's idempotency key. This must happen before any check
+// refuses the command, because the first command with this key may have been accepted.
+void Submitter::search_key(Command command, const Sender& sender) {
+    house_.search_key(
+        std::move(command),
+        [this, alive = alive_, sender](SubmitError refusal, const Outcome* first) {
+            if (first == nullptr || !*alive) return sender.reply(answer_for(refusal));
+            answer(sender.render, sender.salts, *first, true, sender.reply);
+        },
+        [this, alive = alive_, sender](Command searched) {
+            if (*alive) admit(std::move(searched), Sender(sender));
+        });
+}
+
+bool Submitter::refuse_if_on_hold(const Command& command, const Sender& sender) const {
+    const SubmitError hold = house_.hold_on(command);
+    if (hold == SubmitError::none || book().first_outcome(command)) return false;
+    sender.reply(answer_for(hold));
+    return true;
+}
+
+bool Submitter::refuse_if_above_ceiling(Command& command, const Sender& sender) const {
+    if (house_.rules_version() >= Command::rules_of_0_8) return false;
+    const auto refusal = check_and_remove_ceiling(command, book());
+    if (!refusal) return false;
+    sender.reply(for_current_leader(sender.render)(*refusal));
+    return true;
 }
 
 bool Submitter::answer_if_final(const Command& command, const Sender& sender) {
-    const AuctionBook& book = house_.live().book();
-    auto known = final_outcome(book, command);
+    auto known = final_outcome(book(), command);
     const AuctionId id = auction_of(command.action);
-    const bool has_left = book.may_have_left(id) && !book.first_outcome(command);
+    const bool has_left = book().may_have_left(id) && !book().first_outcome(command);
     if (const auto archived = has_left ? house_.live().archived(id) : nullptr) {
-        known = outcome_in_archive(archived->state, book, command);
+        known = outcome_in_archive(archived->state, book(), command);
     }
     if (!known) return false;
-    const bool is_repeat = book.first_outcome(command).has_value();
+    const bool is_repeat = book().first_outcome(command).has_value();
     if (BidMetrics::counts(command) && !is_repeat) bids_.note(&*known);
     // An account's limit and the seats of a sale can change, but a price or an end cannot.
     const bool is_lasting = is_repeat || !command.caller || known->code == OutcomeCode::too_low ||
@@ -390,29 +364,126 @@ bool Submitter::answer_if_final(const Command& command, const Sender& sender) {
     return true;
 }
 
-bool Submitter::answer_if_missed(const Command& command, Sender& sender) {
-    const AuctionBook& book = house_.live().book();
-    const auto* const bid = std::get_if<PlaceBid>(&command.action);
-    const Auction* const auction = bid == nullptr ? nullptr : book.find(bid->auction_id);
-    if (auction == nullptr || auction->live() == nullptr) return false;
-    if (sender.waits == 0) {
-        sender.render = [this, command, usual = std::move(sender.render)](const Outcome& outcome) {
-            if (outcome.code == OutcomeCode::after_hammer)
-                late_bids_.note(house_.live().book(), command);
-            return usual(outcome);
-        };
-    }
-    const auto refusal =
-        house_.is_caught_up_owner() ? present_refusal(book, *auction, command) : std::nullopt;
+void Submitter::watch_for_late_bid(const Command& command, Sender& sender) {
+    if (sender.waits != 0) return;  // the first admission has done it
+    sender.render = [this, command, usual = std::move(sender.render)](const Outcome& outcome) {
+        if (outcome.code == OutcomeCode::after_hammer) late_bids_.note(book(), command);
+        return usual(outcome);
+    };
+}
+
+bool Submitter::refuse_if_missed(const Command& command, const Auction& live_lot,
+                                 const Sender& sender) {
+    if (!house_.is_caught_up_owner()) return false;
+    const auto refusal = present_refusal(book(), live_lot, command);
     if (!refusal) return false;
     bids_.note(&*refusal);
     answer(for_current_leader(sender.render), sender.salts, *refusal, false, sender.reply);
     return true;
 }
 
+bool Submitter::refuse_if_without_votes(const Command& command, const Sender& sender) const {
+    if (command.ballot || !lacks_votes(book(), command)) return false;
+    const Outcome refusal{.index = book().last_index(), .code = OutcomeCode::needs_transaction};
+    sender.reply(for_current_leader(sender.render)(refusal));
+    return true;
+}
+
+bool Submitter::refuse_if_logged_only_for_key(const Command& command, const Sender& sender) {
+    if (!command.idempotency || !cannot_spend(sender.reply.caller, book().accounts())) return false;
+    Command without_key = command;
+    without_key.idempotency.reset();
+    return answer_if_final(without_key, sender);
+}
+
+void Submitter::wait_for_rival(const RivalBids::Ask& ask, Command&& command, Sender&& sender) {
+    ++sender.waits;
+    rivals_.wait(ask, [this, command = std::move(command), sender = std::move(sender)]() mutable {
+        admit(std::move(command), std::move(sender));
+    });
+}
+
+bool Submitter::refuse_if_over_key_quota(const Command& command, const Sender& sender) {
+    if (!command.idempotency || take_key(sender, command)) return false;
+    Response refusal = answer_for(SubmitError::key_quota);
+    if (sender.reply.caller.number != house_account) {
+        refusal.headers.set("Retry-After",
+                            std::to_string(KeyQuota::seconds_to_next_day(sender.began_us)));
+    }
+    sender.reply(std::move(refusal));
+    return true;
+}
+
+bool Submitter::take_key(const Sender& sender, const Command& command) {
+    const CallingAccount& caller = sender.reply.caller;
+    const std::uint64_t count = keys_in(command, book());
+    const std::int64_t now_us = house_.scheduler().now_us();
+    if (caller.number == house_account) return key_quota_.take(sender.client, now_us, count);
+    const bool is_desk = works_at_desk(caller.role.value_or(Role::bidder));
+    return key_quota_.take(caller.number, now_us, count,
+                           is_desk ? limits::max_desk_keys_a_day : limits::max_account_keys_a_day);
+}
+
+// ---- The log and the response -------------------------------------------------------------------
+
+void Submitter::append(Command&& command, Sender&& sender,
+                       const std::optional<RivalBids::Ask>& ask) {
+    std::vector<Digest> images = images_in(command.action);
+    if (images.empty()) {
+        Done done = when_decided(command, std::move(sender), ask);
+        return house_.submit(std::move(command), std::move(done));
+    }
+    Reply reply = sender.reply;
+    Done done = when_decided(command, std::move(sender), ask);
+    tasks_.add(append_with_images(std::move(images), std::move(command), std::move(done),
+                                  std::move(reply)));
+}
+
+Task<> Submitter::append_with_images(std::vector<Digest> images, Command command, Done done,
+                                     Reply reply) {
+    std::optional<Response> refusal = co_await image_library_.require(std::move(images));
+    if (refusal) {
+        reply(std::move(*refusal));
+    } else {
+        house_.submit(std::move(command), std::move(done));
+    }
+}
+
+Done Submitter::when_decided(const Command& command, Sender&& sender,
+                             const std::optional<RivalBids::Ask>& ask) {
+    const std::int64_t admitted_us = sender.trace ? house_.scheduler().now_us() : 0;
+    const auto awaited_ask = ask && rivals_.begin(*ask) ? ask : std::nullopt;
+    return [this, alive = alive_, sender = std::move(sender), admitted_us, awaited_ask,
+            is_bid = BidMetrics::counts(command), has_key = command.idempotency.has_value()](
+               SubmitError refusal, const Outcome* outcome) {
+        if (!*alive) return sender.reply(answer_for(refusal));
+        if (sender.trace && outcome != nullptr) trace_commit(*sender.trace, *outcome, admitted_us);
+        if (is_bid) count_bid(outcome, sender.began_us);
+        if (outcome == nullptr) {
+            sender.reply(answer_for(refusal));
+        } else {
+            const bool is_replayed = has_key && outcome->is_replayed;
+            answer(sender.render, sender.salts, *outcome, is_replayed, sender.reply);
+        }
+        if (awaited_ask && *alive) rivals_.decided(*awaited_ask);
+    };
+}
+
+void Submitter::trace_commit(Trace& trace, const Outcome& outcome, std::int64_t admitted_us) const {
+    const auto write_us = house_.recent_writes().duration_us(outcome.index);
+    if (write_us && !outcome.is_replayed) trace.add("log_write", *write_us);
+    trace.add("log_commit", house_.scheduler().now_us() - admitted_us);
+    trace.note_index(outcome.index);
+}
+
+void Submitter::count_bid(const Outcome* outcome, std::int64_t began_us) {
+    bids_.note(outcome);
+    if (outcome != nullptr) bids_.note_duration(house_.scheduler().now_us() - began_us);
+}
+
 void Submitter::answer(const Render& render, const SaltHeader& salts, const Outcome& outcome,
                        bool is_replayed, const Reply& respond) {
-    const auto censored = without_earlier_secrets(outcome, respond.caller, house_.live().book());
+    const auto censored = without_earlier_secrets(outcome, respond.caller, book());
     Response response = render(censored ? *censored : outcome);
     if (is_replayed && outcome.code != OutcomeCode::key_reused) {
         response.headers.set(replayed_header, "true");

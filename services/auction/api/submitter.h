@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -108,25 +109,57 @@ class Submitter {
         TransactionStep::Vote vote = {};
     };
 
-    // Responds with a final outcome or a refusal, or passes the command to the house.
-    void admit(Command&& command, Sender sender);
-    Task<> submit_with_images(std::vector<Digest> images, Command command, Done done, Reply reply);
-    // Wraps `done`, so that it first adds the command's entry and its times to the trace.
-    Done with_trace(std::shared_ptr<Trace> trace, Done done) const;
-    void search_key(Command command, const Sender& sender);
+    const AuctionBook& book() const { return house_.live().book(); }
+
+    // The steps of submit() and admit(), in their order. A step whose name contains `_if_` returns
+    // true if it has responded, which ends the write.
+
+    // The rights of the caller cannot be checked if the book may lack an acknowledged command.
+    bool refuse_if_book_is_behind(const Caller& sender, const Action& action,
+                                  const Responder& respond) const;
+    // Also completes the action as authorize() does. Throws HTTPError.
+    void check_rights(Action& action, const CallingAccount& caller, const JSONRequest* request,
+                      const Auction* auction, AccessMode mode) const;
     // Adds the keys and the condition of the request. Throws HTTPError.
     void read_keys(const JSONRequest& request, const CallingAccount& caller,
                    Command& command) const;
+
+    // Responds with a final outcome or a refusal, or passes the command to the house. A command
+    // that has to wait, for the search of its key or for a rival, is admitted again afterwards.
+    void admit(Command&& command, Sender&& sender);
+    void search_key(Command command, const Sender& sender);
+    // See AuctionHouse::hold_on(). A repeated request is not held.
+    bool refuse_if_on_hold(const Command& command, const Sender& sender) const;
+    // Only while a node runs release 0.7 (bids/ceiling.h); otherwise the book checks the ceiling.
+    bool refuse_if_above_ceiling(Command& command, const Sender& sender) const;
+    // Answers a command whose outcome no later entry can change (admission.h).
+    bool answer_if_final(const Command& command, const Sender& sender);
+    // Makes the bid enter LateBids if it is refused as after the hammer, here or by the book.
+    void watch_for_late_bid(const Command& command, Sender& sender);
+    // Refuses a bid that the live lot does not accept in its present state.
+    bool refuse_if_missed(const Command& command, const Auction& live_lot, const Sender& sender);
+    // Refuses a write outside a transaction if an added participant must vote on it.
+    bool refuse_if_without_votes(const Command& command, const Sender& sender) const;
+    // A refused command is usually logged to record its idempotency key, but not for an account
+    // that cannot spend anything.
+    bool refuse_if_logged_only_for_key(const Command& command, const Sender& sender);
+    // Admits the bid again when the one before it on the same ask is decided.
+    void wait_for_rival(const RivalBids::Ask& ask, Command&& command, Sender&& sender);
+    bool refuse_if_over_key_quota(const Command& command, const Sender& sender);
     // Counts the command's idempotency key; false if the caller has used too many.
     bool take_key(const Sender& sender, const Command& command);
-    // Answers a command whose outcome no later entry can change (admission.h). Returns false for
-    // all others.
-    bool answer_if_final(const Command& command, const Sender& sender);
-    // Answers a bid that a live lot refuses in its present state; returns false for all other
-    // commands. Also wraps the sender's `render`, so that a bid after the hammer enters LateBids.
-    bool answer_if_missed(const Command& command, Sender& sender);
-    // Admits the bid again when the one before it on the same ask is decided.
-    void wait_for_rival(const RivalBids::Ask& ask, Command command, Sender sender);
+
+    // Passes the command to the house, once the images that it refers to are available. `ask` is
+    // that of a bid on a live lot.
+    void append(Command&& command, Sender&& sender, const std::optional<RivalBids::Ask>& ask);
+    Task<> append_with_images(std::vector<Digest> images, Command command, Done done, Reply reply);
+    // The callback for the command's outcome. Until it has run, further bids on `ask` wait.
+    Done when_decided(const Command& command, Sender&& sender,
+                      const std::optional<RivalBids::Ask>& ask);
+    // Adds the command's entry and its times to the trace.
+    void trace_commit(Trace& trace, const Outcome& outcome, std::int64_t admitted_us) const;
+    // `outcome` is null if the bid has failed without one.
+    void count_bid(const Outcome* outcome, std::int64_t began_us);
     // Renders the outcome and adds its receipt. `is_replayed`: the client has repeated a request.
     void answer(const Render& render, const SaltHeader& salts, const Outcome& outcome,
                 bool is_replayed, const Reply& respond);
