@@ -51,8 +51,17 @@ endforeach()
 list(TRANSFORM listed_services PREPEND gavel_)
 
 gavel_embed(gavel_documentation gavel::gateway ${CMAKE_CURRENT_SOURCE_DIR}/gateway docs/*)
-gavel_library(gavel_gateway MIXED FOLDER gateway gateway/lots gateway/house gateway/accounts gateway/health
-  gateway/stream gateway/routes gateway/requests gateway/backend
+# The callers, audit and limit of each route come from the OpenAPI document.
+block(PROPAGATE public_routes)
+  set(generator ${PROJECT_SOURCE_DIR}/scripts/api_routes.py)
+  set(public_routes ${CMAKE_CURRENT_BINARY_DIR}/public_routes.cpp)
+  add_custom_command(OUTPUT ${public_routes} DEPENDS ${generator} gavel_api_document
+    COMMAND ${Python3_EXECUTABLE} -B ${generator} openapi.json ${public_routes}
+    COMMENT "Listing the gateway's routes" VERBATIM)
+endblock()
+gavel_library(gavel_gateway MIXED FOLDER gateway gateway/lots gateway/sales gateway/messages gateway/house
+  gateway/accounts gateway/health gateway/stream gateway/routes gateway/requests gateway/backend
+  SOURCES ${public_routes}
   LINKS gavel_contract gavel_documentation PkgConfig::webp PkgConfig::turbojpeg)
 
 # Only the libraries below put folders together.

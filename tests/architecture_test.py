@@ -72,8 +72,8 @@ DRIVER_WORDS = {"client", "driver", "handler", "service", "storage", "store", "t
 AUCTION_LAYERS = ("rules", "book", "lot_json", "proofs", "house", "attachments", "cards", "api")
 BACKUP_JOBS = {"off_site": 1, "schedule": 2, "restore": 3, "volumes": 3}  # folder and layer
 IMPORTER_USERS = ("services/runner/process", "services/backup/stored_log.cpp")
-GATEWAY_LAYERS = ("backend/", "requests/", "stream/", "routes/", "health/", "accounts/", "house/",
-                  "lots/", "route_table.", "gateway_service.")
+GATEWAY_LAYERS = ("backend/", "requests/", "routes/", "stream/", "health/", "accounts/", "house/",
+                  "messages/", "sales/", "lots/", "gateway_service.")
 
 EXAMPLE_PARTICIPANT = "services/runner/deploy/fraud_check/"  # a program of its own
 
@@ -651,9 +651,9 @@ class TheRules(unittest.TestCase):
             ("services/auction/book/sale/x.h", '"services/auction/lot_json/y.h"', False),
             ("services/auction/book/x.h", '"common/http/y.h"', False),
             ("services/gateway/lots/x.h", '"services/gateway/backend/y.h"', True),
-            ("services/gateway/route_table.cpp", '"services/gateway/lots/y.h"', True),
+            ("services/gateway/gateway_service.cpp", '"services/gateway/lots/y.h"', True),
             ("services/gateway/backend/x.h", '"services/gateway/stream/y.h"', False),
-            ("services/gateway/lots/x.h", '"services/gateway/route_table.h"', False),
+            ("services/gateway/lots/x.h", '"services/gateway/gateway_service.h"', False),
             ("services/backup/x.cpp", '"consensus/raft/y.h"', True),
             ("services/backup/x.cpp", '"services/node/y.h"', False),
             ("services/node/x.cpp", '"services/backup/y.h"', True),

@@ -1,5 +1,6 @@
 #include "services/gateway/gateway_service.h"
 
+#include <initializer_list>
 #include <nlohmann/json.hpp>
 #include <utility>
 #include <vector>
@@ -8,7 +9,6 @@
 #include "common/http/tracing/trace.h"
 #include "services/contract/limits.h"
 #include "services/gateway/requests/answer_links.h"
-#include "services/gateway/route_table.h"
 
 namespace gavel::gateway {
 namespace {
@@ -38,40 +38,46 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
                clients.watched.coordinators, [this] { return readiness().status == 200; },
                clients.watched.own_node, &writes_.bid_failures()}),
       audit_(loop_, clients.accounts),
-      go_(loop_, view_, writes_, clients.history, audit_),
       lookup_(clients.auctions),
+      gate_(host, lookup_, writes_, clients.access, clients.cluster_secret),
+      go_(gate_, loop_, view_, writes_, clients.history, audit_),
       operator_link_({host, clients.auctions, clients.public_url,
                       clients.secrets_dir.empty() ? "" : clients.secrets_dir + "/operator-link",
                       clients.start_lines, clients.setup.cluster_secret, clients.setup.announce}),
       setup_sessions_({host, clients.auctions, clients.setup.cluster_secret,
                        clients.setup.other_secret, clients.secrets_dir + "/setup-sessions"}),
       people_(clients.auctions, clients.accounts),
-      sign_in_({host, people_, writes_, lookup_, operator_link_, setup_sessions_, clients.access,
-                clients.public_url}),
-      accounts_({host, clients.auctions, people_, sign_in_, writes_, clients.public_url}),
-      credentials_({host, clients.auctions, writes_, lookup_, clients.public_url}),
+      sign_in_(gate_, {host, people_, writes_, lookup_, operator_link_, setup_sessions_,
+                       clients.access, clients.public_url}),
+      accounts_(gate_, {host, clients.auctions, people_, sign_in_, writes_, clients.public_url}),
+      credentials_(gate_, {host, clients.auctions, writes_, lookup_, clients.public_url}),
       converter_(host.make_thread("jpeg", {.background = true})),
-      images_(loop_, clients.auctions, writes_, *converter_),
+      images_(gate_, loop_, clients.auctions, writes_, *converter_),
       activity_(host, view_, hub_),
-      settlement_(loop_, clients.auctions, people_),
-      relay_({clients.auctions, clients.history, clients_.listed, view_, writes_,
-              clients.public_url, host, clients.is_url_set}),
-      auctions_(loop_, view_, writes_, relay_, activity_),
-      stream_(view_, hub_, lookup_, clients.access),
-      house_({loop_, clients.auctions, view_, writes_, health_, status_, activity_,
-              [this] { return readiness(); }, clients.public_url}),
-      setup_({host, clients_.setup, setup_sessions_, clients.public_url}),
-      webhooks_(host, relay_),
-      apis_(&accounts_, &credentials_, &auctions_, &go_, &house_, &images_, &invoices_, &relay_,
-            &settlement_, &setup_, &sign_in_, &stream_, &webhooks_, &withdrawals_),
-      repetitions_(host, writes_, clients.cluster_secret),
-      withdrawals_(public_routes(), writes_, repetitions_),
-      go_routes_(loop_, go_routes(), apis_, lookup_, clients.access),
-      routes_(loop_, public_routes(), apis_, lookup_, clients.access, &repetitions_),
+      settlement_(gate_, loop_, clients.auctions, people_),
+      relay_(gate_, clients.auctions, clients_.listed, view_, writes_),
+      invoices_(gate_, view_, writes_, relay_),
+      sales_(gate_, {host, relay_, clients.auctions, clients.public_url, clients.is_url_set}),
+      history_(gate_, {relay_, clients.auctions, clients.history, writes_}),
+      mails_(gate_, {relay_, people_}),
+      auctions_(gate_, loop_, view_, writes_, relay_, activity_),
+      stream_(gate_, view_, hub_, lookup_, clients.access),
+      house_(gate_, {loop_, clients.auctions, view_, writes_, health_, status_, activity_,
+                     [this] { return readiness(); }, clients.public_url}),
+      setup_(gate_, {host, clients_.setup, setup_sessions_, clients.public_url}),
+      webhooks_(gate_, host, relay_),
+      withdrawals_(gate_, router(), writes_),
       bidding_probe_(loop_, limits::probe_timeout_ms, [&auctions = clients.auctions] {
           return std::vector<SharedProbe::Target>{{&auctions}};
       }) {
-    router().include(routes_.router());
+    for (const PublicHandler* const handler : std::initializer_list<const PublicHandler*>{
+             &auctions_, &stream_, &history_, &images_, &sales_, &invoices_, &settlement_,
+             &sign_in_, &accounts_, &credentials_, &webhooks_, &mails_, &house_, &setup_,
+             &withdrawals_, &go_}) {
+        router().include(handler->router());
+    }
+    relay_.forward_all_but(router());
+    router().include(relay_.router());
     view_.when_log_lost([this] { writes_.forget_acknowledged(); });
 }
 
@@ -164,12 +170,6 @@ void GatewayService::dispatch(JSONRequest&& request, Responder&& respond) const 
     });
     if (row == nullptr) return JSONRequestHandler::handle(std::move(request), std::move(recorded));
     row->answer(request, recorded);
-}
-
-void GatewayService::handle_without_route(const JSONRequest& request,
-                                          const Responder& respond) const {
-    if (is_unknown_write_to_lots(request)) routes_.require_credential(request);
-    JSONRequestHandler::handle_without_route(request, respond);
 }
 
 }  // namespace gavel::gateway

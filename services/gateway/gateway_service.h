@@ -25,18 +25,21 @@
 #include "services/gateway/health/activity.h"
 #include "services/gateway/health/health_watch.h"
 #include "services/gateway/health/status.h"
+#include "services/gateway/house/history_api.h"
 #include "services/gateway/house/house_api.h"
-#include "services/gateway/house/invoices_api.h"
-#include "services/gateway/house/relay_api.h"
-#include "services/gateway/house/settlement_api.h"
+#include "services/gateway/house/relay.h"
 #include "services/gateway/house/setup_api.h"
-#include "services/gateway/house/webhooks_api.h"
 #include "services/gateway/lots/auctions_api.h"
 #include "services/gateway/lots/go_dialect_handler.h"
 #include "services/gateway/lots/images_api.h"
+#include "services/gateway/messages/mails_api.h"
+#include "services/gateway/messages/webhooks_api.h"
 #include "services/gateway/requests/account_lookup.h"
-#include "services/gateway/routes/route_handler.h"
+#include "services/gateway/routes/route_gate.h"
 #include "services/gateway/routes/writes_api.h"
+#include "services/gateway/sales/invoices_api.h"
+#include "services/gateway/sales/sales_api.h"
+#include "services/gateway/sales/settlement_api.h"
 #include "services/gateway/stream/event_hub.h"
 #include "services/gateway/stream/stream_api.h"
 
@@ -44,8 +47,8 @@ namespace gavel::gateway {
 
 // The gateway: the public REST API, the event stream (docs/api/api.md), and the API of an earlier
 // platform written in Go (go_dialect_handler.h). Auctions are read from the gateway's own view; the
-// services behind the gateway answer everything else. This class puts the parts together; the
-// routes are in route_table.cpp. Loop thread only; borrows the host and the clients.
+// services behind the gateway answer everything else. This class puts the parts together, and
+// serves the routes of all handlers. Loop thread only; borrows the host and the clients.
 class GatewayService : public JSONRequestHandler {
   public:
     // What the verdict on health needs to know of the settings.
@@ -59,7 +62,7 @@ class GatewayService : public JSONRequestHandler {
         ServiceClient& auctions;
         ServiceClient& bidding;
         ServiceClient& history;
-        // The services for relayed_to() in the route table, such as "notifier service".
+        // The services to which the Relay forwards by name, such as "notifier service".
         std::vector<GatewayStatus::Service> listed = {};
         ServiceClient* coordinator = nullptr;  // null: no two-phase commit
         // Null: accounts have no names, nothing is audited, and no link lets an operator in.
@@ -96,13 +99,12 @@ class GatewayService : public JSONRequestHandler {
     // Traces the request if an operator asks for that.
     void handle(JSONRequest&& request, Responder respond) const override;
     // The Go dialect alone.
-    const JSONRequestHandler& go_handler() const { return go_routes_; }
+    const JSONRequestHandler& go_handler() const { return go_; }
 
   private:
     Task<> dispatch_with_trace(JSONRequest request, Responder respond) const;
     // Records requests for the audit log, and completes the headers of answers.
     void dispatch(JSONRequest&& request, Responder&& respond) const;
-    void handle_without_route(const JSONRequest& request, const Responder& respond) const override;
     Response readiness() const;
     static std::vector<GatewayStatus::Service> services_behind(const Clients& clients);
     // Probes the auction service each second while the event stream has subscribers. Bidding is
@@ -121,8 +123,9 @@ class GatewayService : public JSONRequestHandler {
     GatewayStatus status_;
     HealthWatch health_;
     mutable AuditQueue audit_;  // handle(), which is const, records requests
-    GoDialectHandler go_;
     AccountLookup lookup_;
+    RouteGate gate_;
+    GoDialectHandler go_;
     OperatorLink operator_link_;
     SetupSessions setup_sessions_;
     People people_;
@@ -133,18 +136,17 @@ class GatewayService : public JSONRequestHandler {
     ImagesAPI images_;
     Activity activity_;
     SettlementAPI settlement_;
-    RelayAPI relay_;
-    InvoicesAPI invoices_{view_, writes_, relay_};
+    Relay relay_;
+    InvoicesAPI invoices_;
+    SalesAPI sales_;
+    HistoryAPI history_;
+    MailsAPI mails_;
     AuctionsAPI auctions_;
     StreamAPI stream_;
     HouseAPI house_;
     SetupAPI setup_;
     WebhooksAPI webhooks_;
-    const APIs apis_;
-    RepetitionGuard repetitions_;
     WritesAPI withdrawals_;
-    RouteHandler go_routes_;
-    RouteHandler routes_;
     SharedProbe bidding_probe_;
     mutable Tasks tasks_;
 };

@@ -13,7 +13,7 @@
 #include "services/contract/limits.h"
 #include "services/contract/mail_texts.h"
 #include "services/gateway/backend/bidding_detour.h"
-#include "services/gateway/route_table.h"
+#include "services/gateway/routes/public_route.h"
 #include "services/runner/machine.h"
 #include "services/settings/house/house_settings.h"
 #include "services/setup/setup_agent.h"

@@ -5,7 +5,7 @@ gavel_unit_test(gateway_test
           accounts_api_test.cpp audit_queue_test.cpp cluster_status_test.cpp
           cluster_writes_test.cpp operator_link_test.cpp images_api_test.cpp settlement_api_test.cpp
           ruled_platform_test.cpp gateway_service_test.cpp contract_test.cpp go_dialect_test.cpp
-          routes/route_table_test.cpp routes/route_audit_test.cpp verdict_test.cpp
+          routes/public_routes_test.cpp routes/route_audit_test.cpp verdict_test.cpp
           bidding_detour_test.cpp
   LINKS gavel_accounts gavel_gateway gavel_auction gavel_bidding gavel_history gavel_notifier gavel_host)
 target_compile_definitions(gateway_test PRIVATE

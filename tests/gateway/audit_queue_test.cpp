@@ -8,7 +8,7 @@
 #include "common/http/caller.h"
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/audit_values.h"
-#include "services/gateway/route_table.h"
+#include "services/gateway/routes/public_route.h"
 #include "tests/support/fake_service_client.h"
 #include "tests/support/manual_scheduler.h"
 
@@ -25,7 +25,7 @@ struct Queue {
     std::string body;  // of the next requests
 
     Queue() {
-        for (const Route& row : public_routes())
+        for (const PublicRoute& row : public_routes())
             routes.add(row.method, row.pattern, row.policy, nullptr);
     }
 

@@ -4,7 +4,7 @@
 
 #include "common/base/json.h"
 #include "services/gateway/lots/go_dialect_handler.h"
-#include "services/gateway/route_table.h"
+#include "tests/gateway/gate.h"
 #include "tests/gateway/platform.h"
 #include "tests/support/fake_service_client.h"
 #include "tests/support/manual_scheduler.h"
@@ -229,16 +229,11 @@ TEST_CASE("the history omits events that REST clients have posted") {
 }
 
 TEST_CASE("an invalid answer of a service becomes 502") {
-    testing::ManualScheduler scheduler;
-    AuctionsView view(scheduler);
-    testing::FakeServiceClient services;
-    WritePath writes(services, services, view, {});
-    AuditQueue audit(scheduler, nullptr);
-    GoDialectHandler go(scheduler, view, writes, services, audit);
-    const AccountLookup lookup(services);
-    APIs apis;
-    std::get<GoDialectHandler*>(apis) = &go;
-    const RouteHandler handler(scheduler, go_routes(), apis, lookup, AccessMode::open);
+    Gated parts;
+    testing::FakeServiceClient& services = parts.auctions;
+    AuditQueue audit(parts.scheduler, nullptr);
+    const GoDialectHandler handler(parts.gate, parts.scheduler, parts.view, parts.writes, services,
+                                   audit);
     const auto close = R"({"command":"close","auction":{"id":"7"}})";
     for (const auto* body : {"", "<html>", "[]", "{}", R"({"auction":{}})", R"({"auction":7})"}) {
         CAPTURE(body);

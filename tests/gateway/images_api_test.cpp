@@ -6,11 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "common/http/routing/request_tasks.h"
 #include "tests/gateway/feed.h"
+#include "tests/gateway/gate.h"
 #include "tests/support/fake_service_client.h"
 #include "tests/support/manual_executor.h"
 #include "tests/support/manual_scheduler.h"
+#include "tests/support/recorded_answer.h"
 #include "tests/support/recording_sink.h"
 
 namespace gavel::gateway {
@@ -18,24 +19,17 @@ namespace {
 
 const std::string hash(64, 'a');
 
-struct Images {
-    testing::ManualScheduler scheduler;
-    AuctionsView view{scheduler};
-    testing::FakeServiceClient auctions;
-    WritePath writes{auctions, auctions, view, {}};
+struct Images : Gated {
     testing::ManualExecutor converter;
-    ImagesAPI api{scheduler, auctions, writes, converter};
-    RequestTasks tasks{*service_logger("gateway")};
+    ImagesAPI api{gate, scheduler, auctions, writes, converter};
 
     std::shared_ptr<Response> ask(const std::string& method, const std::string& name = hash,
                                   const std::string& query = "") {
         auto answer = std::make_shared<Response>();
         answer->status = 0;
         JSONRequest request(method, "/api/images/" + name + query);
-        request.add_path_parameter("sha256", std::string(name));
-        const Responder respond([answer](Response response) { *answer = std::move(response); });
-        const auto remove = [this](const JSONRequest& own) { return api.remove(own); };
-        method == "DELETE" ? tasks.answer(request, respond, remove) : api.read(request, respond);
+        api.handle(std::move(request),
+                   Responder([answer](Response response) { *answer = std::move(response); }));
         return answer;
     }
 };
@@ -65,11 +59,8 @@ TEST_CASE("requests for one image cause one request to the auction service") {
 
 TEST_CASE("a refused HEAD request does not make later requests for its image wait for ever") {
     Images images;
-    JSONRequest head("HEAD", "/api/images/" + hash, "", {{"Idempotency-Key", ""}});
-    head.add_path_parameter("sha256", std::string(hash));
-    const Responder respond([](const Response&) {});
-    CHECK_THROWS_AS(images.api.read(head, respond), HTTPError);
-    respond(no_content());
+    CHECK(testing::ask(images.api, "HEAD", "/api/images/" + hash, "", {{"Idempotency-Key", ""}})
+              ->status() == 400);
 
     const auto answer = images.ask("GET");
     REQUIRE(images.auctions.waiting() == 1);

@@ -1,4 +1,4 @@
-#include "services/gateway/house/settlement_api.h"
+#include "services/gateway/sales/settlement_api.h"
 
 #include <doctest/doctest.h>
 
@@ -8,6 +8,7 @@
 
 #include "common/http/client/forwarding.h"
 #include "common/http/routing/request_tasks.h"
+#include "tests/gateway/gate.h"
 #include "tests/support/fake_service_client.h"
 #include "tests/support/manual_scheduler.h"
 
@@ -15,30 +16,22 @@ namespace gavel::gateway {
 namespace {
 
 // The lots of auctions by winner; the test answers for the auction service.
-struct Settlement {
-    testing::ManualScheduler scheduler;
-    testing::FakeServiceClient auctions;
+struct Settlement : Gated {
     testing::FakeServiceClient names;
     People people{auctions, &names};
-    SettlementAPI api{scheduler, auctions, people};
-    RequestTasks tasks{*service_logger("gateway")};
+    SettlementAPI api{gate, scheduler, auctions, people};
 
     // As the house.
-    using Member = Task<Response> (SettlementAPI::*)(JSONRequest, CallerCheck);
-    std::shared_ptr<Response> ask(Member route, const std::string& query = "") {
+    std::shared_ptr<Response> ask(const std::string& method, const std::string& rest) {
         auto answer = std::make_shared<Response>();
         answer->status = 0;
-        JSONRequest request("GET", "/api/settlement" + query);
+        JSONRequest request(method, "/api/settlement" + rest);
         request.set_caller({.is_house = true});
-        const Responder respond([answer](Response response) { *answer = std::move(response); });
-        tasks.answer(request, respond, [this, route](const JSONRequest& own) {
-            return (api.*route)(own, ready(std::optional(CallerAccount())));
-        });
+        api.handle(std::move(request),
+                   Responder([answer](Response response) { *answer = std::move(response); }));
         return answer;
     }
-    std::shared_ptr<Response> list(const std::string& query) {
-        return ask(&SettlementAPI::list, query);
-    }
+    std::shared_ptr<Response> list(const std::string& query) { return ask("GET", query); }
 };
 
 std::string page(const std::string& bidder, const std::string& lot, const std::string& next) {
@@ -71,7 +64,7 @@ TEST_CASE("the table has the lots of all pages, and no cell is a formula") {
 
 TEST_CASE("without a mail server the answer does not say that people were reminded") {
     Settlement settlement;
-    const auto answer = settlement.ask(&SettlementAPI::remind);
+    const auto answer = settlement.ask("POST", "/reminders");
     settlement.auctions.answer(200, page("#7", R"({"name":"Lamp","price":60.5})", "null"));
     settlement.names.answer(404, "{}");
     CHECK(answer->status == 404);

@@ -9,7 +9,7 @@
 #include "common/base/json.h"
 #include "services/contract/api/operation.h"
 #include "services/gateway/gateway_service.h"
-#include "services/gateway/route_table.h"
+#include "services/gateway/routes/public_route.h"
 #include "services/notifier/notifier_service.h"
 #include "tests/runner/tier.h"
 
@@ -294,7 +294,7 @@ TEST_CASE("no public route accepts a revoked credential at a node that has not h
     gateway.done(of_sale + "/items", {{"name", "Seat"}, {"price", 5}});
     gateway.done(of_sale + "/invoices/1/lines", {{"kind", "donation"}, {"amount", 5}});
     gateway.done(of_sale + "/invoices/1/payments", {{"amount", 5}, {"method", "cash"}});
-    const auto call = [&](const gateway::Route& row) {
+    const auto call = [&](const gateway::PublicRoute& row) {
         std::string target =
             path_for(std::string(row.pattern), {{"<sale_id>", sale}, {"<auction_id>", lot}}) + '?';
         const api::Operation& operation = api::operation_at(row.method, row.pattern);
@@ -310,7 +310,7 @@ TEST_CASE("no public route accepts a revoked credential at a node that has not h
         }
         return gateway.ask(row.method, target, is_read(row.method) ? "" : json_text(body), session);
     };
-    auto rows = gateway::public_routes();
+    std::vector rows(std::from_range, gateway::public_routes());
     std::erase_if(rows,
                   [](const auto& row) { return row.callers.guests == gateway::Guests::always; });
     for (const auto& row : rows) {

@@ -15,6 +15,7 @@
 #include "services/contract/person.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/gateway/requests/account_requests.h"
+#include "services/gateway/requests/admission.h"
 #include "services/gateway/requests/answer_links.h"
 #include "services/gateway/requests/answers.h"
 #include "services/gateway/requests/attempt.h"
@@ -76,9 +77,27 @@ Response accounts_answer(const json& accounts, const json& next = nullptr) {
 
 }  // namespace
 
+AccountsAPI::AccountsAPI(RouteGate& gate, Parts parts)
+    : PublicHandler(gate), parts_(std::move(parts)) {
+    const std::string account = "/api/accounts/<account>";
+    route("GET", "/api/accounts", &AccountsAPI::list_accounts);
+    route("POST", "/api/accounts", &AccountsAPI::create_accounts, {with_secret()});
+    route("PATCH", "/api/accounts", &AccountsAPI::change_contacts,
+          {.repetition = run_again(), .has_deadline = true});
+    route("GET", account, &AccountsAPI::read_one_account);
+    route("PATCH", account, &AccountsAPI::change_account,
+          {.repetition = showing(&AccountsAPI::read_one_account), .has_deadline = true});
+    route("DELETE", account, &AccountsAPI::delete_account, {.has_deadline = true});
+    route("PUT", account + "/address", &AccountsAPI::set_address, {.has_deadline = true});
+    route("PUT", account + "/email", &AccountsAPI::give_email, {.has_deadline = true});
+    route("POST", account + "/merge", &AccountsAPI::merge_account, {run_again()});
+    route("DELETE", "/api/me/card", &AccountsAPI::remove_card);
+    route("GET", "/api/audit", &AccountsAPI::read_audit_log);
+}
+
 // ---- Reading accounts --------------------------------------------------------------------------
 
-Task<Response> AccountsAPI::list_accounts(JSONRequest request, CallerCheck check) {
+Task<Response> AccountsAPI::list_accounts(JSONRequest request) {
     std::optional<Numbers> wanted;
     if (request.query("numbers")) {
         wanted = read_accounts_query(request, "numbers", "numbers must be accounts, as in 42,57");
@@ -89,10 +108,10 @@ Task<Response> AccountsAPI::list_accounts(JSONRequest request, CallerCheck check
     const bool is_as_guest = asks_as_guest(request);
     if (is_as_guest && !wanted) throw invalid_field("numbers", "as_guest needs numbers");
 
-    const auto caller = co_await check;
-    if (is_as_guest) co_return co_await list_public_names(request, *caller, *wanted);
-    if (!caller->is_at_desk()) {
-        if (wanted) co_return co_await list_known_names(request, *caller, *wanted);
+    const CallerAccount& caller = caller_account(request);
+    if (is_as_guest) co_return co_await list_public_names(request, caller, *wanted);
+    if (!caller.is_at_desk()) {
+        if (wanted) co_return co_await list_known_names(request, caller, *wanted);
         throw HTTPError(403, "the list of all accounts is for operators and clerks only");
     }
     if (wanted) co_return accounts_answer(co_await find_accounts(request, *wanted));
@@ -104,16 +123,16 @@ Task<Response> AccountsAPI::list_accounts(JSONRequest request, CallerCheck check
     co_return accounts_answer(named, page.at("next"));
 }
 
-Task<Response> AccountsAPI::read_one_account(JSONRequest request, CallerCheck check) {
+Task<Response> AccountsAPI::read_one_account(JSONRequest request) {
     const AccountNumber number = account_of(request);
-    const auto caller = co_await check;
-    if (caller->is_at_desk()) {
+    const CallerAccount& caller = caller_account(request);
+    if (caller.is_at_desk()) {
         const Numbers wanted{number};
         const json accounts = co_await find_accounts(request, wanted);
         if (accounts.empty()) throw HTTPError(404, "account not found");
         co_return account_answer(accounts[0]);
     }
-    require_own_or_operator(*caller, number);
+    require_own_or_operator(caller, number);
     const AccountLookup lookup(parts_.auctions);
     const auto own = co_await lookup.find(request, /*with_bids=*/true);
     co_return account_answer(
@@ -202,12 +221,12 @@ Task<Response> AccountsAPI::create_accounts(JSONRequest request) {
     co_return response;
 }
 
-Task<Response> AccountsAPI::change_account(JSONRequest request, CallerCheck check) {
+Task<Response> AccountsAPI::change_account(JSONRequest request) {
     const AccountNumber number = account_of(request);
     const json& object = request.object();
     if (object.contains("email") || object.contains("messages") || object.contains("passkeys") ||
         object.contains("language")) {
-        co_return co_await change_own_sign_in(request, std::move(check));
+        co_return co_await change_own_sign_in(request);
     }
     json rights = members(object, {"role", "state", "limit", "paddle"});
     // The auction service refuses a list or an object here, and need not parse its content for
@@ -221,18 +240,18 @@ Task<Response> AccountsAPI::change_account(JSONRequest request, CallerCheck chec
         throw invalid_field("state", "use DELETE, which also erases the name");
     }
 
-    const auto caller = co_await check;
-    if (!caller->is_at_desk()) require_own_or_operator(*caller, number);
+    const CallerAccount& caller = caller_account(request);
+    if (!caller.is_at_desk()) require_own_or_operator(caller, number);
     json account;
     if (rights.empty()) {
-        const bool is_own = caller->number == number && !caller->is_operator();
+        const bool is_own = caller.number == number && !caller.is_operator();
         account = co_await parts_.people.read_account(request, number, is_own);
     } else {
         const ServiceRequest change =
             keyed_step(request, "PATCH", account_path(number), json_text(rights));
         account = object_for(request, co_await parts_.writes.call(change));
     }
-    co_return co_await change_name(request, *caller, std::move(account), name);
+    co_return co_await change_name(request, caller, std::move(account), name);
 }
 
 Task<Response> AccountsAPI::change_name(JSONRequest request, CallerAccount caller, json account,
@@ -253,18 +272,18 @@ Task<Response> AccountsAPI::change_name(JSONRequest request, CallerAccount calle
     co_return account_answer(named);
 }
 
-Task<Response> AccountsAPI::change_own_sign_in(JSONRequest request, CallerCheck check) {
+Task<Response> AccountsAPI::change_own_sign_in(JSONRequest request) {
     const AccountNumber number = account_of(request);
     const json& object = request.object();
     if (object.size() > 1 + object.count("language")) {
         throw bad_request("email, messages and passkeys each need a request of their own");
     }
 
-    const auto caller = co_await check;
-    if (caller->number != number) {
+    const CallerAccount& caller = caller_account(request);
+    if (caller.number != number) {
         throw HTTPError({403, "other_account"}, "you can do this only for your own account");
     }
-    check_sign_in_change(*caller, object);
+    check_sign_in_change(caller, object);
     if (object.contains("email")) {
         if (!object["email"].is_null()) {
             co_return co_await parts_.sign_in.mail_link(request, caller);
@@ -277,7 +296,7 @@ Task<Response> AccountsAPI::change_own_sign_in(JSONRequest request, CallerCheck 
                 "win one, owe money or have a credit. You can replace it with another address");
         }
     }
-    co_return co_await send_body(request, sign_in_path(number) + origin_query(*caller));
+    co_return co_await send_body(request, sign_in_path(number) + origin_query(caller));
 }
 
 Task<Response> AccountsAPI::merge_account(JSONRequest request) {
@@ -288,24 +307,24 @@ Task<Response> AccountsAPI::merge_account(JSONRequest request) {
     co_return account_answer(co_await parts_.people.with_name(request, holder, Sight::contacts));
 }
 
-Task<Response> AccountsAPI::set_address(JSONRequest request, CallerCheck check) {
+Task<Response> AccountsAPI::set_address(JSONRequest request) {
     const AccountNumber number = account_of(request);
-    const auto caller = co_await check;
-    if (!caller->is_at_desk()) require_own_or_operator(*caller, number);
+    const CallerAccount& caller = caller_account(request);
+    if (!caller.is_at_desk()) require_own_or_operator(caller, number);
     const json account = co_await parts_.people.read_account(request, number, false);
-    if (has_staff_role(account)) require_own_or_operator(*caller, number);
-    co_return co_await send_body(request, name_path(number) + "/address" + origin_query(*caller));
+    if (has_staff_role(account)) require_own_or_operator(caller, number);
+    co_return co_await send_body(request, name_path(number) + "/address" + origin_query(caller));
 }
 
 // An address signs in, so this gives no more than the link that the desk can make for a guest.
-Task<Response> AccountsAPI::give_email(JSONRequest request, CallerCheck check) {
+Task<Response> AccountsAPI::give_email(JSONRequest request) {
     const AccountNumber number = account_of(request);
-    const auto caller = co_await check;
+    const CallerAccount& caller = caller_account(request);
     const json account = co_await parts_.people.read_account(request, number, false);
     if (text_member(account, "role") != to_string(Role::bidder)) {
         throw HTTPError(403, "only a bidder can be given an address");
     }
-    const char* const query = caller->is_operator() ? "?by_operator=1" : "";
+    const char* const query = caller.is_operator() ? "?by_operator=1" : "";
     co_return co_await send_body(request, sign_in_path(number) + "/email" + query);
 }
 
@@ -315,12 +334,12 @@ Task<Response> AccountsAPI::send_body(const JSONRequest& request, std::string pa
         patient(following(request, request.method(), std::move(path), request.body())));
 }
 
-Task<Response> AccountsAPI::delete_account(JSONRequest request, CallerCheck check) {
+Task<Response> AccountsAPI::delete_account(JSONRequest request) {
     const AccountNumber number = account_of(request);
     const json body = try_parse_json(request.body());
     const bool is_forced = body.is_object() && read_optional_flag(body, "force");
-    const auto caller = co_await check;
-    require_own_or_operator(*caller, number);
+    const CallerAccount& caller = caller_account(request);
+    require_own_or_operator(caller, number);
     // An account that has deleted itself cannot repeat the request. So the accounts service, which
     // must erase the name, is checked first.
     object_for(request, co_await parts_.people.ask(following(request, "GET", "/readyz")));
@@ -342,30 +361,17 @@ Task<Response> AccountsAPI::delete_account(JSONRequest request, CallerCheck chec
     co_return co_await parts_.people.ask(following(request, "DELETE", name_path(number)));
 }
 
-// ---- The audit log and messages ----------------------------------------------------------------
+Task<Response> AccountsAPI::remove_card(const JSONRequest& request) {
+    return task_from<Response>([&](const auto& done) {
+        parts_.writes.send_body(request, path_after_api(request), 0, done);
+    });
+}
+
+// ---- The audit log -----------------------------------------------------------------------------
 
 Task<Response> AccountsAPI::read_audit_log(JSONRequest request) {
     const std::string target = "/audit" + request.target().substr(request.path().size());
     co_return with_next_page(co_await parts_.people.ask(following(request, "GET", target)));
-}
-
-Task<Response> AccountsAPI::change_push(JSONRequest request, CallerCheck check) {
-    const auto caller = co_await check;
-    if (caller->number == house_account) {
-        throw HTTPError(403,
-                        "push notifications need a personal account; the house's account "
-                        "cannot receive them");
-    }
-    const std::string path = "/push/" + std::to_string(caller->number);
-    co_return co_await parts_.people.ask(
-        patient(following(request, request.method(), path, request.body())));
-}
-
-void AccountsAPI::ask_about_mails(const JSONRequest& request, const Responder& respond) {
-    ServiceRequest outgoing =
-        following(request, request.method(), path_after_api(request), request.body());
-    outgoing.timeout_ms = limits::mail_call_timeout_ms;
-    pass_on(parts_.people.service(), accounts_service_name, std::move(outgoing), respond);
 }
 
 }  // namespace gavel::gateway

@@ -2,7 +2,6 @@
 
 #include <nlohmann/json_fwd.hpp>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "common/host/host.h"
@@ -14,13 +13,14 @@
 #include "services/gateway/accounts/sign_in_api.h"
 #include "services/gateway/backend/write_path.h"
 #include "services/gateway/requests/account_lookup.h"
+#include "services/gateway/routes/public_handler.h"
 
 namespace gavel::gateway {
 
 // The public API of accounts (docs/api/accounts.md). It joins what two services know: the auction
 // service has rights and credentials, and checks every change; the accounts service reads and
 // changes people. Loop thread only; borrows all parts.
-class AccountsAPI {
+class AccountsAPI : public PublicHandler {
   public:
     struct Parts {
         Host& host;
@@ -31,28 +31,23 @@ class AccountsAPI {
         std::string public_url = {};  // of the dashboard, without a slash at its end
     };
 
-    explicit AccountsAPI(Parts parts) : parts_(std::move(parts)) {}
-
-    Task<Response> list_accounts(JSONRequest request, CallerCheck check);
-    Task<Response> read_one_account(JSONRequest request, CallerCheck check);
-    Task<Response> create_accounts(JSONRequest request);
-    Task<Response> change_account(JSONRequest request, CallerCheck check);
-    Task<Response> merge_account(JSONRequest request);
-    // The postal address, and the first e-mail address of a guest.
-    Task<Response> set_address(JSONRequest request, CallerCheck check);
-    Task<Response> give_email(JSONRequest request, CallerCheck check);
-    // The name and these two for several guests. Each entry is accepted or refused by itself.
-    Task<Response> change_contacts(JSONRequest request, CallerCheck check);
-    Task<Response> delete_account(JSONRequest request, CallerCheck check);
-
-    Task<Response> read_audit_log(JSONRequest request);
-    // Adds a browser for Web Push to the caller's account, or removes all.
-    Task<Response> change_push(JSONRequest request, CallerCheck check);
-    // The state of the mail server, the test mail, and the key for Web Push.
-    void ask_about_mails(const JSONRequest& request, const Responder& respond);
+    AccountsAPI(RouteGate& gate, Parts parts);
 
   private:
     using Numbers = std::vector<AccountNumber>;
+    Task<Response> list_accounts(JSONRequest request);
+    Task<Response> read_one_account(JSONRequest request);
+    Task<Response> create_accounts(JSONRequest request);
+    Task<Response> change_account(JSONRequest request);
+    Task<Response> merge_account(JSONRequest request);
+    // The postal address, and the first e-mail address of a guest.
+    Task<Response> set_address(JSONRequest request);
+    Task<Response> give_email(JSONRequest request);
+    // The name and these two for several guests. Each entry is accepted or refused by itself.
+    Task<Response> change_contacts(JSONRequest request);
+    Task<Response> delete_account(JSONRequest request);
+    Task<Response> remove_card(const JSONRequest& request);
+    Task<Response> read_audit_log(JSONRequest request);
 
     // A page of the auction service's list. `query` has the parameters that follow `after`.
     Task<nlohmann::json> read_page(JSONRequest request, AccountNumber after, std::string query);
@@ -62,7 +57,7 @@ class AccountsAPI {
     Task<Response> list_known_names(JSONRequest request, CallerAccount caller, Numbers wanted);
     // For a screen that the whole room sees. The caller's own name is no exception.
     Task<Response> list_public_names(JSONRequest request, CallerAccount caller, Numbers wanted);
-    Task<Response> change_own_sign_in(JSONRequest request, CallerCheck check);
+    Task<Response> change_own_sign_in(JSONRequest request);
     // Stores the name, unless it is "", and answers with the account.
     Task<Response> change_name(JSONRequest request, CallerAccount caller, nlohmann::json account,
                                std::string name);

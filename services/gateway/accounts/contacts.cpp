@@ -16,7 +16,7 @@ namespace gavel::gateway {
 
 using nlohmann::json;
 
-Task<Response> AccountsAPI::change_contacts(JSONRequest request, CallerCheck check) {
+Task<Response> AccountsAPI::change_contacts(JSONRequest request) {
     const Field list = Fields(request.object()).at("accounts");
     list.list(1, limits::max_changed_contacts,
               "accounts must be a list of 1 to " + std::to_string(limits::max_changed_contacts) +
@@ -29,7 +29,6 @@ Task<Response> AccountsAPI::change_contacts(JSONRequest request, CallerCheck che
             throw entry.refusal(entry.name + " repeats an earlier account");
         numbers.push_back(number);
     }
-    co_await check;
     // All changes begin at once, so that they share entries of the log.
     std::vector<Task<Response>> changes;
     changes.reserve(numbers.size());

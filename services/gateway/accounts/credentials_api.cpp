@@ -15,6 +15,7 @@
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/gateway/requests/account_requests.h"
+#include "services/gateway/requests/admission.h"
 #include "services/gateway/requests/answers.h"
 #include "services/gateway/requests/attempt.h"
 
@@ -59,6 +60,24 @@ std::int64_t expiry_of(const JSONRequest& request, std::int64_t now_us, std::int
 
 }  // namespace
 
+CredentialsAPI::CredentialsAPI(RouteGate& gate, Parts parts)
+    : PublicHandler(gate), parts_(std::move(parts)) {
+    const RouteOptions returns_secret{with_secret("expires_at")};
+    route("GET", "/api/links", &CredentialsAPI::list_links);
+    route("POST", "/api/links", &CredentialsAPI::create_link, returns_secret);
+    route("DELETE", "/api/links/<link_id>", &CredentialsAPI::delete_link);
+    route("POST", "/api/sign_in/check", &CredentialsAPI::check_link);
+    route("POST", "/api/me/device_link", &CredentialsAPI::create_device_link, returns_secret);
+    route("POST", "/api/me/recovery_link", &CredentialsAPI::create_recovery_link, returns_secret);
+    route("GET", "/api/tokens", &CredentialsAPI::list_tokens);
+    route("POST", "/api/tokens", &CredentialsAPI::create_token, returns_secret);
+    route("DELETE", "/api/tokens/<token_id>", &CredentialsAPI::delete_token);
+    route("GET", "/api/sessions", &CredentialsAPI::list_sessions);
+    route("DELETE", "/api/sessions/<session_id>", &CredentialsAPI::end_session);
+    route("POST", "/api/sign_out", &CredentialsAPI::sign_out);
+    route("POST", "/api/accounts/<account>/sign_out", &CredentialsAPI::sign_account_out);
+}
+
 Task<json> CredentialsAPI::read_credentials(JSONRequest request, std::string query) {
     constexpr std::size_t max_value_bytes = 100;  // a valid one is shorter
     std::string target = "/credentials?level=linearizable&" + query;
@@ -95,7 +114,7 @@ Task<Response> CredentialsAPI::create_link(const JSONRequest& request) {
 
 // `state` is passed to the page on the other device. It travels in the link's fragment, and is not
 // stored on the server.
-Task<Response> CredentialsAPI::create_device_link(JSONRequest request, CallerCheck check) {
+Task<Response> CredentialsAPI::create_device_link(JSONRequest request) {
     const json state = request.object().value("state", json(""));
     const std::string query = state.is_string() ? percent_encode(state.get<std::string>()) : "";
     if (!state.is_string() || query.size() > limits::max_device_state_bytes) {
@@ -103,26 +122,26 @@ Task<Response> CredentialsAPI::create_device_link(JSONRequest request, CallerChe
                                          std::to_string(limits::max_device_state_bytes) +
                                          " bytes in a URL");
     }
-    const auto caller = co_await check;
-    const json credential{{"account", browser_account(*caller)}};
+    const CallerAccount& caller = caller_account(request);
+    const json credential{{"account", browser_account(caller)}};
     co_return co_await send_link(request, credential, limits::device_link_seconds,
                                  "?device=" + query);
 }
 
-Task<Response> CredentialsAPI::create_recovery_link(JSONRequest request, CallerCheck check) {
-    const auto caller = co_await check;
-    const json credential{{"account", browser_account(*caller)}, {"replaces_links", true}};
+Task<Response> CredentialsAPI::create_recovery_link(JSONRequest request) {
+    const CallerAccount& caller = caller_account(request);
+    const json credential{{"account", browser_account(caller)}, {"replaces_links", true}};
     co_return co_await send_link(request, credential, limits::max_token_seconds, "?recovery=1");
 }
 
-void CredentialsAPI::check_link(const JSONRequest& request, const Responder& respond) {
+Task<Response> CredentialsAPI::check_link(const JSONRequest& request) {
     const json link = request.object().value("link", json());
     if (!link.is_string()) throw invalid_field("link", "link is required");
     const json hashed{{"link", sha256_text(secret_in(link.get<std::string>()))},
                       {"with_name", read_optional_flag(request.object(), "with_name")}};
     ServiceRequest asked = by_house("POST", "/links/check", json_text(hashed));
     asked.idempotent = true;
-    pass_on(parts_.auctions, auction_service_name, std::move(asked), respond);
+    return pass_on(parts_.auctions, auction_service_name, std::move(asked));
 }
 
 Task<Response> CredentialsAPI::send_link(JSONRequest request, json credential,
@@ -152,8 +171,8 @@ Task<Response> CredentialsAPI::list_links(JSONRequest request) {
     co_return credentials_answer(list, "links", std::move(links));
 }
 
-void CredentialsAPI::delete_link(const JSONRequest& request, const Responder& respond) {
-    revoke(request, request.path_parameter("link_id"), respond);
+Task<Response> CredentialsAPI::delete_link(const JSONRequest& request) {
+    return revoke(request, request.path_parameter("link_id"));
 }
 
 Task<Response> CredentialsAPI::list_tokens(JSONRequest request) {
@@ -166,15 +185,15 @@ Task<Response> CredentialsAPI::list_tokens(JSONRequest request) {
     co_return credentials_answer(list, "tokens", std::move(tokens));
 }
 
-Task<Response> CredentialsAPI::create_token(JSONRequest request, CallerCheck check) {
+Task<Response> CredentialsAPI::create_token(JSONRequest request) {
     const std::int64_t now_us = parts_.host.wall_clock_us();
     const std::int64_t lifetime_s =
         read_lifetime(request, now_us, limits::token_seconds, limits::max_token_seconds);
-    const auto caller = co_await check;
+    const CallerAccount& caller = caller_account(request);
     const std::string token = std::string(token_prefix) + secret_for(parts_.host, request);
     const json credential{{"sha256", sha256_text(token)},
                           {"kind", "token"},
-                          {"account", caller->number},
+                          {"account", caller.number},
                           {"lifetime_s", lifetime_s}};
     const ServiceRequest creation =
         keyed_step(request, "POST", "/credentials", json_text(credential));
@@ -187,13 +206,12 @@ Task<Response> CredentialsAPI::create_token(JSONRequest request, CallerCheck che
     co_return created;
 }
 
-void CredentialsAPI::delete_token(const JSONRequest& request, const Responder& respond) {
-    revoke(request, request.path_parameter("token_id"), respond);
+Task<Response> CredentialsAPI::delete_token(const JSONRequest& request) {
+    return revoke(request, request.path_parameter("token_id"));
 }
 
-void CredentialsAPI::revoke(const JSONRequest& request, std::string_view credential_id,
-                            const Responder& respond) {
-    parts_.writes.send(following(request, "DELETE", credential_path(credential_id)), respond);
+Task<Response> CredentialsAPI::revoke(const JSONRequest& request, std::string_view credential_id) {
+    return parts_.writes.call(following(request, "DELETE", credential_path(credential_id)));
 }
 
 // ---- Sessions ----------------------------------------------------------------------------------
@@ -215,8 +233,8 @@ Task<Response> CredentialsAPI::list_sessions(JSONRequest request) {
     co_return credentials_answer(list, "sessions", std::move(sessions));
 }
 
-void CredentialsAPI::end_session(const JSONRequest& request, const Responder& respond) {
-    revoke(request, request.path_parameter("session_id"), respond);
+Task<Response> CredentialsAPI::end_session(const JSONRequest& request) {
+    return revoke(request, request.path_parameter("session_id"));
 }
 
 Task<Response> CredentialsAPI::sign_out(JSONRequest request) {
@@ -240,9 +258,9 @@ Task<Response> CredentialsAPI::revoke_own(JSONRequest request, bool is_everywher
     co_return co_await parts_.writes.call(following(request, "DELETE", path));
 }
 
-void CredentialsAPI::sign_account_out(const JSONRequest& request, const Responder& respond) {
-    parts_.writes.send(
-        keyed_step(request, "DELETE", account_path(account_of(request)) + "/credentials"), respond);
+Task<Response> CredentialsAPI::sign_account_out(const JSONRequest& request) {
+    return parts_.writes.call(
+        keyed_step(request, "DELETE", account_path(account_of(request)) + "/credentials"));
 }
 
 }  // namespace gavel::gateway

@@ -9,11 +9,9 @@
 #include "common/http/json_request.h"
 #include "common/runtime/task.h"
 #include "services/contract/account.h"
+#include "services/gateway/requests/service_names.h"
 
 namespace gavel::gateway {
-
-// Its name in error texts.
-inline constexpr const char* accounts_service_name = "accounts service";
 
 // Paths at the accounts service.
 std::string sign_in_path(AccountNumber account);

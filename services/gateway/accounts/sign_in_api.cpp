@@ -57,6 +57,16 @@ std::string read_mailed_code(const json& object) {
 
 }  // namespace
 
+SignInAPI::SignInAPI(RouteGate& gate, Parts parts) : PublicHandler(gate), parts_(std::move(parts)) {
+    route("GET", "/api/me", &SignInAPI::describe_caller);
+    route("POST", "/api/sign_in", &SignInAPI::sign_in);
+    route("GET", "/api/sign_in/provider", &SignInAPI::begin_with_provider);
+    route("GET", "/api/sign_in/provider/callback", &SignInAPI::return_from_provider);
+    route("POST", "/api/sign_in/provider/callback", &SignInAPI::take_form_of_provider);
+    route("GET", "/api/unsubscribe/<key>", &SignInAPI::offer_to_unsubscribe);
+    route("POST", "/api/unsubscribe/<key>", &SignInAPI::unsubscribe);
+}
+
 Task<Response> SignInAPI::describe_caller(JSONRequest request) {
     json account;
     json secret_bids;
@@ -221,7 +231,7 @@ Task<Response> SignInAPI::return_from_provider(JSONRequest request) {
     co_return response;
 }
 
-Response SignInAPI::take_form_of_provider(const JSONRequest& request) {
+Task<Response> SignInAPI::take_form_of_provider(const JSONRequest& request) {
     constexpr std::size_t longest_query_bytes = 4'000;
     constexpr std::size_t longest_form_bytes = 64'000;  // it can also contain tokens
     if (request.body().size() > longest_form_bytes) {
@@ -236,19 +246,17 @@ Response SignInAPI::take_form_of_provider(const JSONRequest& request) {
     if (query.size() > longest_query_bytes) throw bad_request("the provider's form is too long");
     Response response = redirection(parts_.public_url + "/api/sign_in/provider/callback" + query);
     response.status = 303;
-    return response;
+    return ready(std::move(response));
 }
 
-Response SignInAPI::offer_to_unsubscribe(const JSONRequest& request) {
-    return redirection(parts_.public_url + "/#/unsubscribe/" +
-                       percent_encode(request.path_parameter("key")));
+Task<Response> SignInAPI::offer_to_unsubscribe(const JSONRequest& request) {
+    return ready(redirection(parts_.public_url + "/#/unsubscribe/" +
+                             percent_encode(request.path_parameter("key"))));
 }
 
-void SignInAPI::unsubscribe(const JSONRequest& request, const Responder& respond) {
-    pass_on(
-        parts_.people.service(), accounts_service_name,
-        following(request, "POST", "/unsubscribe/" + percent_encode(request.path_parameter("key"))),
-        respond);
+Task<Response> SignInAPI::unsubscribe(const JSONRequest& request) {
+    const std::string path = "/unsubscribe/" + percent_encode(request.path_parameter("key"));
+    return parts_.people.ask(following(request, "POST", path));
 }
 
 }  // namespace gavel::gateway

@@ -3,7 +3,6 @@
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
-#include <utility>
 
 #include "common/host/host.h"
 #include "common/http/json_request.h"
@@ -14,13 +13,14 @@
 #include "services/gateway/accounts/setup_sessions.h"
 #include "services/gateway/backend/write_path.h"
 #include "services/gateway/requests/account_lookup.h"
+#include "services/gateway/routes/public_handler.h"
 
 namespace gavel::gateway {
 
 // The routes by which a person signs in (docs/api/accounts.md), or follows another link of a mail.
 // The accounts service checks a passkey, a code, a mailed link or the provider's answer; the
 // auction service exchanges a link for a cookie. Loop thread only; borrows all parts.
-class SignInAPI {
+class SignInAPI : public PublicHandler {
   public:
     struct Parts {
         Host& host;
@@ -33,8 +33,13 @@ class SignInAPI {
         std::string public_url = {};  // of the dashboard, without a slash at its end
     };
 
-    explicit SignInAPI(Parts parts) : parts_(std::move(parts)) {}
+    SignInAPI(RouteGate& gate, Parts parts);
 
+    // Sends a link to the `email` of the request. It signs in to this account, unless the address
+    // has one.
+    Task<Response> mail_link(JSONRequest request, std::optional<CallerAccount> caller);
+
+  private:
     // The caller's account, or null, and the ways to sign in.
     Task<Response> describe_caller(JSONRequest request);
     Task<Response> sign_in(const JSONRequest& request);
@@ -43,17 +48,12 @@ class SignInAPI {
     Task<Response> return_from_provider(JSONRequest request);
     // For a provider that returns by POST. Browsers send no cookie with a form of another site, but
     // they do with the GET to which this route redirects.
-    Response take_form_of_provider(const JSONRequest& request);
+    Task<Response> take_form_of_provider(const JSONRequest& request);
     // Leads to the page that asks. It changes nothing, since scanners of mails open every link.
-    Response offer_to_unsubscribe(const JSONRequest& request);
+    Task<Response> offer_to_unsubscribe(const JSONRequest& request);
     // Ends the messages to an e-mail address. Mail programs send this request, too (RFC 8058).
-    void unsubscribe(const JSONRequest& request, const Responder& respond);
+    Task<Response> unsubscribe(const JSONRequest& request);
 
-    // Sends a link to the `email` of the request. It signs in to this account, unless the address
-    // has one.
-    Task<Response> mail_link(JSONRequest request, std::optional<CallerAccount> caller);
-
-  private:
     // A person who signs in.
     struct Guest {
         std::string cookie;       // its secret

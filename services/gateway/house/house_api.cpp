@@ -45,6 +45,22 @@ constexpr const char* documentation_policy =
 
 }  // namespace
 
+HouseAPI::HouseAPI(RouteGate& gate, Parts parts) : PublicHandler(gate), parts_(std::move(parts)) {
+    route("GET", "/api/house", &HouseAPI::read_profile);
+    route("GET", "/api/codes", &HouseAPI::read_codes);
+    route("GET", "/api/cluster", &HouseAPI::read_cluster);
+    route("GET", "/api/health", &HouseAPI::read_health);
+    route("GET", "/api/status", &HouseAPI::read_status);
+    route("GET", "/api/activity", &HouseAPI::read_activity);
+    route("GET", "/livez", &HouseAPI::read_liveness);
+    route("GET", "/readyz", &HouseAPI::read_readiness);
+    route("GET", "/openapi.json", &HouseAPI::read_documentation);
+    // The page that shows the description is not an operation of it, and is just as public.
+    const RoutePolicy& policy = public_route("GET", "/openapi.json").policy;
+    JSONRequestHandler::route("GET", "/docs", policy, &HouseAPI::read_documentation);
+    JSONRequestHandler::route("GET", "/docs/<file>", policy, &HouseAPI::read_documentation);
+}
+
 Task<Response> HouseAPI::read_profile(JSONRequest request) {
     co_await parts_.view.reach(parts_.writes.acknowledged_index());
     const std::uint64_t index = parts_.view.settings_index();
@@ -61,7 +77,7 @@ Task<Response> HouseAPI::read_profile(JSONRequest request) {
 
 // The link in each QR code begins with the dashboard's URL, so a caller cannot create a code that
 // leads to another site.
-Response HouseAPI::read_codes(const JSONRequest& request) {
+Task<Response> HouseAPI::read_codes(const JSONRequest& request) {
     const std::string paths = request.query("paths").value_or("");
     std::vector<nlohmann::json> codes;
     for (std::size_t from = 0; from <= paths.size();) {
@@ -77,7 +93,7 @@ Response HouseAPI::read_codes(const JSONRequest& request) {
         }
         codes.push_back({{"path", path}, {"link", parts_.public_url + path}});
     }
-    return answer_with_qr_codes(parts_.loop, "codes", std::move(codes));
+    return ready<Response>(answer_with_qr_codes(parts_.loop, "codes", std::move(codes)));
 }
 
 Task<Response> HouseAPI::read_cluster(JSONRequest request) {
@@ -96,33 +112,34 @@ Task<Response> HouseAPI::read_health(JSONRequest) {
     co_return JSONResponse(verdict.state == HealthState::ok ? 200 : 503, body);
 }
 
-void HouseAPI::read_status(const JSONRequest&, const Responder& respond) {
-    parts_.status.read(respond);
+Task<Response> HouseAPI::read_status(const JSONRequest&) {
+    return response_of([this](const Responder& respond) { parts_.status.read(respond); });
 }
 
-Response HouseAPI::read_activity(const JSONRequest&) {
-    return parts_.activity.read();
+Task<Response> HouseAPI::read_activity(const JSONRequest&) {
+    return ready<Response>(parts_.activity.read());
 }
 
-Response HouseAPI::read_liveness(const JSONRequest&) {
-    return JSONResponse::rendered(200, R"({"status":"ok"})");
+Task<Response> HouseAPI::read_liveness(const JSONRequest&) {
+    return ready<Response>(JSONResponse::rendered(200, R"({"status":"ok"})"));
 }
 
-Response HouseAPI::read_readiness(const JSONRequest&) {
-    return parts_.readiness();
+Task<Response> HouseAPI::read_readiness(const JSONRequest&) {
+    return ready<Response>(parts_.readiness());
 }
 
-Response HouseAPI::read_documentation(const JSONRequest& request) {
+Task<Response> HouseAPI::read_documentation(const JSONRequest& request) {
     static const StaticFiles files([] {
         EmbeddedFiles all = embedded_files();
         all.push_back(api::embedded_files().front());
         return all;
     }());
     const std::string_view path = request.path();
-    if (path == "/docs/") return see_other("../docs");  // the page has relative URLs
+    if (path == "/docs/")
+        return ready<Response>(see_other("../docs"));  // the page has relative URLs
     const StaticFile* file = files.find(path == "/docs" ? "/docs/index.html" : path);
     if (file == nullptr) throw HTTPError(404, "not found");
-    return serve(request, *file, documentation_policy);
+    return ready<Response>(serve(request, *file, documentation_policy));
 }
 
 }  // namespace gavel::gateway

@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <functional>
 #include <string>
-#include <utility>
 
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
@@ -15,12 +14,13 @@
 #include "services/gateway/health/health_watch.h"
 #include "services/gateway/health/observer_lookup.h"
 #include "services/gateway/health/status.h"
+#include "services/gateway/routes/public_handler.h"
 
 namespace gavel::gateway {
 
 // The routes that describe the installation: the profile of the house, QR codes of its pages, the
 // state of its servers, and the documentation of the API. Loop thread only; borrows all parts.
-class HouseAPI {
+class HouseAPI : public PublicHandler {
   public:
     struct Parts {
         Scheduler& loop;
@@ -34,21 +34,21 @@ class HouseAPI {
         std::string public_url;  // of the dashboard, without a slash at its end
     };
 
-    explicit HouseAPI(Parts parts) : parts_(std::move(parts)) {}
+    HouseAPI(RouteGate& gate, Parts parts);
 
+  private:
     Task<Response> read_profile(JSONRequest request);
-    Response read_codes(const JSONRequest& request);
+    Task<Response> read_codes(const JSONRequest& request);
 
     Task<Response> read_cluster(JSONRequest request);
     Task<Response> read_health(JSONRequest request);
-    void read_status(const JSONRequest& request, const Responder& respond);
-    Response read_activity(const JSONRequest& request);
-    Response read_liveness(const JSONRequest& request);
-    Response read_readiness(const JSONRequest& request);
+    Task<Response> read_status(const JSONRequest& request);
+    Task<Response> read_activity(const JSONRequest& request);
+    Task<Response> read_liveness(const JSONRequest& request);
+    Task<Response> read_readiness(const JSONRequest& request);
 
-    Response read_documentation(const JSONRequest& request);
+    Task<Response> read_documentation(const JSONRequest& request);
 
-  private:
     // The profile of the house, cached as of AuctionsView::settings_index(), so that a crowd of
     // visitors puts no load on the auction service.
     struct House {

@@ -10,6 +10,16 @@
 
 namespace gavel::gateway {
 
+SetupAPI::SetupAPI(RouteGate& gate, Parts parts) : PublicHandler(gate), parts_(std::move(parts)) {
+    route("GET", "/api/setup", &SetupAPI::read);
+    route("PATCH", "/api/setup", &SetupAPI::relay_privileged);
+    route("POST", "/api/setup/test", &SetupAPI::relay_privileged);
+    route("POST", "/api/setup/backup", &SetupAPI::relay);
+    route("GET", "/api/setup/backup", &SetupAPI::relay_privileged);
+    route("POST", "/api/setup/dismiss", &SetupAPI::relay);
+    route("POST", "/api/setup/phone", &SetupAPI::note_phone);
+}
+
 bool SetupAPI::is_from_this_machine(const JSONRequest& request) const {
     return parts_.links.is_own_address && parts_.links.is_own_address(request.client());
 }
@@ -60,9 +70,9 @@ Task<Response> SetupAPI::relay_privileged(JSONRequest request) {
     co_return co_await relay(request);
 }
 
-Response SetupAPI::note_phone(const JSONRequest& request) {
+Task<Response> SetupAPI::note_phone(const JSONRequest& request) {
     if (!is_from_this_machine(request)) phone_arrived_s_ = parts_.host.wall_clock_us() / 1'000'000;
-    return no_content();
+    return ready<Response>(no_content());
 }
 
 }  // namespace gavel::gateway

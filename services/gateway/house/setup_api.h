@@ -3,13 +3,13 @@
 #include <cstdint>
 #include <functional>
 #include <string>
-#include <utility>
 
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
 #include "common/runtime/task.h"
 #include "services/gateway/accounts/setup_sessions.h"
+#include "services/gateway/routes/public_handler.h"
 
 namespace gavel::gateway {
 
@@ -25,7 +25,7 @@ struct SetupLinks {
 
 // The routes under /api/setup (docs/organisers/setup.md). It decides who may use them; the process
 // has the settings, and does the work. Loop thread only; borrows all parts.
-class SetupAPI {
+class SetupAPI : public PublicHandler {
   public:
     struct Parts {
         Host& host;
@@ -34,17 +34,17 @@ class SetupAPI {
         std::string public_url;
     };
 
-    explicit SetupAPI(Parts parts) : parts_(std::move(parts)) {}
+    SetupAPI(RouteGate& gate, Parts parts);
 
+  private:
     // For every operator.
     Task<Response> read(JSONRequest request);
     Task<Response> relay(JSONRequest request);
     // For a setup session, on a connection that nobody else can read.
     Task<Response> relay_privileged(JSONRequest request);
     // A phone reports that it reaches this server.
-    Response note_phone(const JSONRequest& request);
+    Task<Response> note_phone(const JSONRequest& request);
 
-  private:
     bool is_from_this_machine(const JSONRequest& request) const;
     bool is_protected(const JSONRequest& request) const;
 

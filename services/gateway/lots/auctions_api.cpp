@@ -17,6 +17,7 @@
 #include "services/contract/input.h"
 #include "services/contract/json_reader.h"
 #include "services/gateway/lots/bulk_create.h"
+#include "services/gateway/requests/answer_links.h"
 #include "services/gateway/requests/request_parts.h"
 
 namespace gavel::gateway {
@@ -24,8 +25,9 @@ namespace {
 
 // Derives the ETag from the response body. This is for lists that do not come from the view, and so
 // have no log index to derive it from.
-Responder tagging_content(Headers known, const Responder& respond) {
-    return Responder([known = std::move(known), respond](Response answer) {
+Responder tagging_content(Headers known, bool is_page, const Responder& respond) {
+    return Responder([known = std::move(known), is_page, respond](Response answer) {
+        if (is_page) answer = with_next_page(std::move(answer));
         respond(answer.status == 200 ? with_content_tag(known, std::move(answer))
                                      : std::move(answer));
     });
@@ -46,6 +48,31 @@ void add_current_price(Response& refusal, const AuctionDocument& auction) {
 }
 
 }  // namespace
+
+AuctionsAPI::AuctionsAPI(RouteGate& gate, Scheduler& loop, AuctionsView& view, WritePath& writes,
+                         Relay& relay, const Activity& activity)
+    : PublicHandler(gate),
+      loop_(loop),
+      view_(view),
+      writes_(writes),
+      relay_(relay),
+      activity_(activity) {
+    const std::string auction = "/api/auctions/<auction_id>";
+    route("POST", "/api/auctions", &AuctionsAPI::create);
+    route("POST", "/api/auctions/bulk", &AuctionsAPI::create_many, {.checks_own_body = true});
+    route("PATCH", auction, &AuctionsAPI::edit);
+    route("POST", auction + "/bid", &AuctionsAPI::place_bid, {.checks_own_body = true});
+    route("POST", auction + "/bids/bulk", &AuctionsAPI::place_bids);
+    route("POST", auction + "/buy_now", &AuctionsAPI::send_purchase);
+    route("POST", auction + "/retract", &AuctionsAPI::send_action);
+    route("POST", auction + "/close", &AuctionsAPI::close);
+    route("POST", auction + "/cancel", &AuctionsAPI::cancel);
+    route("POST", auction + "/corrections", &AuctionsAPI::correct);
+    route("POST", auction + "/offer/accept", &AuctionsAPI::send_purchase);
+    route("POST", auction + "/offer/decline", &AuctionsAPI::send_action);
+    route("GET", "/api/auctions", &AuctionsAPI::list);
+    route("GET", auction, &AuctionsAPI::read);
+}
 
 void AuctionsAPI::create(const JSONRequest& request, const Responder& respond) {
     writes_.create(request, request.object(), respond);
@@ -121,28 +148,18 @@ void AuctionsAPI::close(const JSONRequest& request, const Responder& respond) {
     writes_.close(request, auction_id_of(request), respond);
 }
 
-Task<Response> AuctionsAPI::cancel(JSONRequest request, CallerCheck check) {
-    const std::uint64_t id = auction_id_of(request);
-    co_await check;
-    const Task<Response> written = task_from<Response>(
-        [&](const auto& done) { writes_.send_action(request, id, "cancel", "", done); });
-    co_return co_await written;
+void AuctionsAPI::cancel(const JSONRequest& request, const Responder& respond) {
+    writes_.send_action(request, auction_id_of(request), "cancel", "", respond);
 }
 
-Task<Response> AuctionsAPI::correct(JSONRequest request, CallerCheck check) {
-    const std::uint64_t id = auction_id_of(request);
-    co_await check;
-    const Task<Response> written =
-        task_from<Response>([&](const auto& done) { writes_.correct(request, id, done); });
-    co_return co_await written;
+void AuctionsAPI::correct(const JSONRequest& request, const Responder& respond) {
+    writes_.correct(request, auction_id_of(request), respond);
 }
 
 void AuctionsAPI::list(const JSONRequest& request, const Responder& respond) {
     const auto query = AuctionListQuery::read(request);
     if (!has_list(view_, query)) {
-        const Responder tagged = tagging_content(known_tags(request), respond);
-        return query.paged ? relay_.read_page(request, tagged)
-                           : relay_.read_linearizable(request, tagged);
+        return relay_.read(request, tagging_content(known_tags(request), query.paged, respond));
     }
     when_current(request, respond, [this, query, known = known_tags(request)] {
         const auto& view = view_;

@@ -9,20 +9,20 @@
 #include "services/gateway/backend/auctions_view.h"
 #include "services/gateway/backend/write_path.h"
 #include "services/gateway/health/activity.h"
-#include "services/gateway/house/relay_api.h"
-#include "services/gateway/requests/account_lookup.h"
+#include "services/gateway/house/relay.h"
+#include "services/gateway/routes/public_handler.h"
 
 namespace gavel::gateway {
 
 // The routes of `/api/auctions`. Writes take the write path. Reads are answered from the gateway's
 // view, or by the auction service if the view has forgotten an auction. Loop thread only; borrows
 // everything.
-class AuctionsAPI {
+class AuctionsAPI : public PublicHandler {
   public:
-    AuctionsAPI(Scheduler& loop, AuctionsView& view, WritePath& writes, RelayAPI& relay,
-                const Activity& activity)
-        : loop_(loop), view_(view), writes_(writes), relay_(relay), activity_(activity) {}
+    AuctionsAPI(RouteGate& gate, Scheduler& loop, AuctionsView& view, WritePath& writes,
+                Relay& relay, const Activity& activity);
 
+  private:
     void create(const JSONRequest& request, const Responder& respond);
     Task<Response> create_many(const JSONRequest& request);
     void edit(const JSONRequest& request, const Responder& respond);
@@ -33,13 +33,12 @@ class AuctionsAPI {
     // The same with `amount`, the highest price that the bidder accepts.
     void send_purchase(const JSONRequest& request, const Responder& respond);
     void close(const JSONRequest& request, const Responder& respond);
-    Task<Response> cancel(JSONRequest request, CallerCheck check);
-    Task<Response> correct(JSONRequest request, CallerCheck check);
+    void cancel(const JSONRequest& request, const Responder& respond);
+    void correct(const JSONRequest& request, const Responder& respond);
 
     void list(const JSONRequest& request, const Responder& respond);
     void read(const JSONRequest& request, const Responder& respond);
 
-  private:
     void send_for_bidder(const JSONRequest& request, std::optional<Money> ceiling,
                          const Responder& respond);
     void send_bid(const JSONRequest& request, BidInput&& bid, const Responder& respond);
@@ -56,7 +55,7 @@ class AuctionsAPI {
     Scheduler& loop_;
     AuctionsView& view_;
     WritePath& writes_;
-    RelayAPI& relay_;
+    Relay& relay_;
     const Activity& activity_;
     Tasks tasks_;
 };

@@ -135,9 +135,17 @@ JSONRequest request_without_bids(JSONRequest request) {
 
 }  // namespace
 
-GoDialectHandler::GoDialectHandler(Scheduler& scheduler, AuctionsView& view, WritePath& writes,
-                                   ServiceClient& history, AuditQueue& audit)
-    : scheduler_(scheduler), view_(view), writes_(writes), history_(history), audit_(audit) {}
+GoDialectHandler::GoDialectHandler(RouteGate& gate, Scheduler& scheduler, AuctionsView& view,
+                                   WritePath& writes, ServiceClient& history, AuditQueue& audit)
+    : PublicHandler(gate),
+      scheduler_(scheduler),
+      view_(view),
+      writes_(writes),
+      history_(history),
+      audit_(audit) {
+    route("POST", "/auction.AuctionGateway/Execute", &GoDialectHandler::execute);
+    route("POST", "/auction.AuctionGateway/GetHistory", &GoDialectHandler::get_history);
+}
 
 WritePath::Callback GoDialectHandler::translated(const JSONRequest& request, Audit::When when,
                                                  const Responder& respond) {

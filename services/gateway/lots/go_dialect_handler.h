@@ -7,21 +7,22 @@
 #include "services/gateway/accounts/audit_queue.h"
 #include "services/gateway/backend/auctions_view.h"
 #include "services/gateway/backend/write_path.h"
+#include "services/gateway/routes/public_handler.h"
 
 namespace gavel::gateway {
 
 // The API of the Go platform's gateway: two routes that take commands as JSON. Refusals have status
 // 200, too, and fields that are empty, 0 or false are omitted. Loop thread only; borrows
 // everything.
-class GoDialectHandler {
+class GoDialectHandler : public PublicHandler {
   public:
-    GoDialectHandler(Scheduler& scheduler, AuctionsView& view, WritePath& writes,
+    GoDialectHandler(RouteGate& gate, Scheduler& scheduler, AuctionsView& view, WritePath& writes,
                      ServiceClient& history, AuditQueue& audit);
 
+  private:
     void execute(const JSONRequest& request, const Responder& respond);
     Task<Response> get_history(const JSONRequest& request);
 
-  private:
     // These throw HTTPError for invalid commands.
     void create(const JSONRequest& request, const Responder& respond);
     void place_bid(const JSONRequest& request, const Responder& respond);

@@ -45,6 +45,18 @@ Response too_many_conversions() {
 
 }  // namespace
 
+ImagesAPI::ImagesAPI(RouteGate& gate, Scheduler& scheduler, ServiceClient& auctions,
+                     WritePath& writes, Executor& converter)
+    : PublicHandler(gate),
+      scheduler_(scheduler),
+      auctions_(auctions),
+      writes_(writes),
+      converter_(converter) {
+    route("POST", "/api/images", &ImagesAPI::upload);
+    route("GET", "/api/images/<sha256>", &ImagesAPI::read);
+    route("DELETE", "/api/images/<sha256>", &ImagesAPI::remove);
+}
+
 void ImagesAPI::upload(const JSONRequest& request, const Responder& respond) {
     ServiceRequest outgoing = forwarded(request, "/images", request.body());
     outgoing.headers.set(client_header, client_digest(request));

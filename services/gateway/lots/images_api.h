@@ -16,6 +16,7 @@
 #include "common/runtime/task.h"
 #include "common/runtime/worker.h"
 #include "services/gateway/backend/write_path.h"
+#include "services/gateway/routes/public_handler.h"
 
 namespace gavel::gateway {
 
@@ -31,18 +32,18 @@ namespace gavel::gateway {
 // the image, so it is dropped and removed with it.
 //
 // Loop thread only; borrows everything.
-class ImagesAPI {
+class ImagesAPI : public PublicHandler {
   public:
-    ImagesAPI(Scheduler& scheduler, ServiceClient& auctions, WritePath& writes, Executor& converter)
-        : scheduler_(scheduler), auctions_(auctions), writes_(writes), converter_(converter) {}
-
-    void upload(const JSONRequest& request, const Responder& respond);
-    void read(const JSONRequest& request, const Responder& respond);
-    Task<Response> remove(JSONRequest request);
+    ImagesAPI(RouteGate& gate, Scheduler& scheduler, ServiceClient& auctions, WritePath& writes,
+              Executor& converter);
 
     void append_to(MetricsPage& page) const;
 
   private:
+    void upload(const JSONRequest& request, const Responder& respond);
+    void read(const JSONRequest& request, const Responder& respond);
+    Task<Response> remove(JSONRequest request);
+
     struct Image {
         std::string hash;
         std::string type;

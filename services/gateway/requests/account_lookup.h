@@ -40,10 +40,6 @@ struct CallerAccount {
     nlohmann::json to_json() const;
 };
 
-// Ends when the route table has admitted the caller, and never if it refuses the caller
-// (routes/route.h). The result is the caller's account, which only a route for guests can lack.
-using CallerCheck = Task<std::optional<CallerAccount>>;
-
 // Finds the accounts of callers. Only the auction service knows which credentials are valid, so the
 // gateway asks it for each request whose answer depends on the caller's role. Requests that write
 // to the log need no lookup: the auction service checks them. Loop thread only; borrows the client.

@@ -7,13 +7,11 @@
 
 #include "common/http/json_request.h"
 #include "services/contract/account.h"
+#include "services/gateway/requests/service_names.h"
 
 // What requests about accounts and about credentials have in common.
 
 namespace gavel::gateway {
-
-// Its name in error texts.
-inline constexpr const char* auction_service_name = "auction service";
 
 // The `<account>` of the route. Throws HTTPError 404 if it is no number.
 AccountNumber account_of(const JSONRequest& request);

@@ -37,6 +37,11 @@ Task<Response> or_refusal(Task<Response> work) {
     }
 }
 
+Response not_to_be_stored(Response response) {
+    response.headers.set("Cache-Control", "no-store");
+    return response;
+}
+
 Task<Response> with_warnings(std::vector<api::Ignored> ignored, Task<Response> work) {
     Response response = co_await or_refusal(std::move(work));
     api::add_warnings(response.headers, ignored);

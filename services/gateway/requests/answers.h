@@ -28,6 +28,9 @@ void name_account(const Headers& answer, Headers& headers);
 // unreadable answer. This is for a step that goes on after a refusal.
 Task<Response> or_refusal(Task<Response> work);
 
+// The response with `Cache-Control: no-store`.
+Response not_to_be_stored(Response response);
+
 // or_refusal(), with a warning about these names of the request.
 Task<Response> with_warnings(std::vector<api::Ignored> ignored, Task<Response> work);
 

@@ -7,12 +7,13 @@
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
+#include "services/gateway/requests/admission.h"
 
 namespace gavel::gateway {
 
 // What RepetitionGuard knows about a request with an Idempotency-Key. It attaches this to the
 // request that the route's action receives, where a client cannot forge it.
-struct Attempt : RequestContext {
+struct Attempt : Admission {
     // These three are the same in all attempts of a request, and differ for all other requests.
     std::string step_key;       // for the command that has the request's effect
     std::string seed;           // of its secrets; never leaves the gateway

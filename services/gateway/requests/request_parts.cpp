@@ -19,6 +19,20 @@ std::string path_after_api(const JSONRequest& request) {
     return std::string(request.path().substr(std::string_view("/api").size()));
 }
 
+std::string with_query(std::string target, const JSONRequest& request) {
+    const auto mark = request.target().find('?');
+    if (mark != std::string::npos) target += "&" + request.target().substr(mark + 1);
+    return target;
+}
+
+JSONRequest with_after_as_before(JSONRequest request) {
+    if (const auto after = request.query_number("after", INT64_MAX)) {
+        const std::string path(request.path());
+        request.set_target(with_query(path + "?before=" + std::to_string(*after), request));
+    }
+    return request;
+}
+
 bool asks_as_guest(const JSONRequest& request) {
     return request.query_number("as_guest", 1) == 1U;
 }

@@ -14,6 +14,13 @@ std::uint64_t auction_id_of(const JSONRequest& request);
 // The path of the same resource at a service behind the gateway. REQUIRES: it begins with /api
 std::string path_after_api(const JSONRequest& request);
 
+// Appends the client's query. If a parameter occurs twice, the first occurrence is used, so a
+// client cannot override the parameters that the gateway has set.
+std::string with_query(std::string target, const JSONRequest& request);
+
+// For the lists whose services call their cursor `before`.
+JSONRequest with_after_as_before(JSONRequest request);
+
 // True for `?as_guest=1`: the response must contain only what guests may see, whoever asks. Throws
 // HTTPError 400.
 bool asks_as_guest(const JSONRequest& request);

@@ -52,7 +52,7 @@ Success success_in(const json& notes) {
     return Success::unpacked(notes.value("result", std::int64_t{0}));
 }
 
-// The response to a repetition, if the row has no action for it.
+// The response to a repetition, if the route has no action for it.
 Response remembered_response(const Success& success, std::string_view member) {
     if (success.status == 204) return no_content();
     json body = json::object();
@@ -82,6 +82,31 @@ std::string keyed_hash(const std::string& secret, const std::string& text) {
 
 }  // namespace
 
+Repetition run_again(std::string_view remembered) {
+    return {.remembered = remembered, .runs_action = true};
+}
+
+Repetition with_secret(std::string_view remembered) {
+    return {.remembered = remembered, .runs_action = true, .returns_secret = true};
+}
+
+Repetition queued() {
+    return {.remembered = "queued"};
+}
+
+Repetition delivered() {
+    const auto describe = [](const JSONRequest& request) {
+        return ready<Response>(
+            JSONResponse(200, {{"delivered", attempt_of(request)->remembered != 0},
+                               {"result", "an earlier request has made this test"}}));
+    };
+    return {.remembered = "delivered", .answer = describe};
+}
+
+Repetition without_content() {
+    return {.answer = [](const JSONRequest&) { return ready<Response>(no_content()); }};
+}
+
 RepetitionGuard::RepetitionGuard(Host& host, WritePath& writes, const std::string& cluster_secret)
     : host_(host),
       writes_(writes),
@@ -97,7 +122,8 @@ std::string RepetitionGuard::key_of(const JSONRequest& request) const {
     return keyed_hash(secret_, "request key\n" + identity_of(request));
 }
 
-Task<Response> RepetitionGuard::answer(const Route& row, const JSONRequest& request, Run run) {
+Task<Response> RepetitionGuard::answer(const JSONRequest& request, RequestTasks::Handler action,
+                                       const Repetition& repetition) {
     const std::string key = key_of(request);
     auto& queue = queues_[key];
     if (queue.size() >= max_simultaneous_repetitions) {
@@ -105,7 +131,8 @@ Task<Response> RepetitionGuard::answer(const Route& row, const JSONRequest& requ
             JSONResponse::unavailable("this request is being carried out, try again"));
     }
     return task_from<Response>([&](const Completion<Response>& respond) {
-        queue.push_back({&row, request, std::move(run), identity_of(request), key, respond});
+        queue.push_back(
+            {request, std::move(action), &repetition, identity_of(request), key, respond});
         if (queue.size() == 1) tasks_.add(serve(key));
     });
 }
@@ -127,7 +154,7 @@ Task<> RepetitionGuard::serve(std::string key) {
 }
 
 Task<Response> RepetitionGuard::carry_out(Job job) {
-    const Repetition& repetition = job.row->repetition;
+    const Repetition& repetition = *job.repetition;
     const std::int64_t began_us = host_.loop().now_us();
     last_time_ms_ = std::max(host_.wall_clock_us() / 1'000, last_time_ms_ + 1);
     const json beginning{{"time_ms", last_time_ms_}, {"returns_secret", repetition.returns_secret}};
@@ -137,16 +164,15 @@ Task<Response> RepetitionGuard::carry_out(Job job) {
 
     if (is_done(attempt)) {
         const Success success = success_in(notes);
-        const RouteAction* action = repetition.answer ? &*repetition.answer : nullptr;
-        if (repetition.runs_action) action = &job.row->action;
+        const auto& action = repetition.runs_action ? job.action : repetition.answer;
         Response replay = remembered_response(success, repetition.remembered);
-        if (action != nullptr && !success.is_empty) replay = co_await job.run(*action, attempt);
+        if (action && !success.is_empty) replay = co_await action(attempt);
         if (replay.status < 300) replay.headers.set(replayed_header, "true");
         co_return replay;
     }
 
     const std::string end_key = notes.at("end_key");
-    Response response = co_await job.run(job.row->action, attempt);
+    Response response = co_await job.action(attempt);
     if (response.status >= 300) co_return response;
     const json result{{"result", success_of(response, repetition.remembered).packed()}};
     Task<Response> note = send_note(job.request, "/requests/end", end_key, result);
@@ -160,6 +186,8 @@ Task<Response> RepetitionGuard::carry_out(Job job) {
 
 JSONRequest RepetitionGuard::attempt_at(const Job& job, const json& notes) const {
     const auto known = std::make_shared<Attempt>();
+    known->caller = admission_of(job.request).caller;
+    known->began_us = host_.loop().now_us();
     known->began_ms = notes.at("time_ms");
     known->is_first = notes.at("is_first");
     const std::string beginning = json_text(notes.at("index")) + '-' + json_text(notes["time_ms"]);

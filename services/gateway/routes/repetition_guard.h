@@ -2,18 +2,40 @@
 
 #include <cstdint>
 #include <deque>
-#include <functional>
 #include <map>
 #include <string>
+#include <string_view>
 
 #include "common/host/host.h"
 #include "common/http/json_request.h"
+#include "common/http/routing/request_tasks.h"
 #include "common/runtime/task.h"
 #include "services/gateway/backend/write_path.h"
 #include "services/gateway/routes/deadline.h"
-#include "services/gateway/routes/route.h"
 
 namespace gavel::gateway {
+
+// How a RepetitionGuard responds to the repetition of a successful write. By default it repeats the
+// status, with an empty body or an object that has only the member `remembered`.
+struct Repetition {
+    // A member of the first response, a whole number or a boolean, that the log keeps.
+    std::string_view remembered = {};
+    // Responds instead, unless the first response was empty.
+    RequestTasks::Handler answer = {};
+    // The route's own action responds. It checks is_done(), or has its effect through keyed_step().
+    bool runs_action = false;
+    // Only the credential of the first attempt may repeat the request.
+    bool returns_secret = false;
+};
+
+Repetition run_again(std::string_view remembered = "");
+Repetition with_secret(std::string_view remembered = "");
+// For a request that queues messages.
+Repetition queued();
+// For a test message, whose detailed result the log does not keep.
+Repetition delivered();
+// For a deletion that first responds with what it has deleted.
+Repetition without_content();
 
 // Makes a write with an Idempotency-Key take effect once, although the gateway carries it out in
 // several steps or through a service without a table of keys. It brackets the route's action with
@@ -32,9 +54,6 @@ namespace gavel::gateway {
 // Loop thread only; borrows the host and the write path.
 class RepetitionGuard {
   public:
-    // Runs an action of the row for a caller whom the row admits.
-    using Run = std::function<Task<Response>(const RouteAction&, const JSONRequest&)>;
-
     RepetitionGuard(Host& host, WritePath& writes, const std::string& cluster_secret);
 
     // The auction service's route for the note `begin`.
@@ -43,14 +62,15 @@ class RepetitionGuard {
     static bool has_key(const JSONRequest& request);
     // The key of the request's note `begin`. REQUIRES: has_key(request)
     std::string key_of(const JSONRequest& request) const;
-    // REQUIRES: has_key(request), and the caller has an account or is the house
-    Task<Response> answer(const Route& row, const JSONRequest& request, Run run);
+    // REQUIRES: has_key(request), and the request has its Admission. Borrows `repetition`.
+    Task<Response> answer(const JSONRequest& request, RequestTasks::Handler action,
+                          const Repetition& repetition);
 
   private:
     struct Job {
-        const Route* row;
         JSONRequest request;
-        Run run;
+        RequestTasks::Handler action;
+        const Repetition* repetition;
         std::string identity;  // the client's key, the path and the body
         std::string key;       // its keyed hash
         Completion<Response> respond;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -38,10 +37,10 @@ std::string key_path_of(const JSONRequest& write, std::string_view pattern) {
     return pattern == "/api/auctions/<auction_id>" ? path + "/edit" : path;
 }
 
-bool has_one_key(const Route& row) {
-    const api::Operation* const operation = api::find_operation(row.method, row.pattern);
+bool has_one_key(const PublicRoute& route) {
     // Each lot of a list has a key of its own.
-    return operation != nullptr && operation->takes_key && row.pattern != "/api/auctions/bulk";
+    return api::operation_at(route.method, route.pattern).takes_key &&
+           route.pattern != "/api/auctions/bulk";
 }
 
 // The write as its client has sent it.
@@ -58,39 +57,21 @@ JSONRequest write_in(const JSONRequest& request) {
 
 }  // namespace
 
-struct WritesAPI::Table {
-    Router router{"gateway"};
-    std::set<const Router::Route*> with_one_key;
-    std::set<const Router::Route*> guarded;
-};
-
-WritesAPI::WritesAPI(const std::vector<Route>& routes, WritePath& writes,
-                     const RepetitionGuard& guard)
-    : table_([&routes] {
-          auto table = std::make_unique<Table>();
-          for (const Route& row : routes) {
-              if (is_read(row.method)) continue;
-              table->router.add(row.method, row.pattern, row.policy, nullptr);
-              const Router::Route* const added = &table->router.at(row.method, row.pattern);
-              if (has_one_key(row)) table->with_one_key.insert(added);
-              if (!row.action.passes_key) table->guarded.insert(added);
-          }
-          return table;
-      }()),
-      writes_(writes),
-      guard_(guard) {}
-
-WritesAPI::~WritesAPI() = default;
+WritesAPI::WritesAPI(RouteGate& gate, const Router& gateway, WritePath& writes)
+    : PublicHandler(gate), gateway_(gateway), writes_(writes), guard_(gate.repetitions()) {
+    route("POST", "/api/writes/withdraw", &WritesAPI::withdraw);
+}
 
 Task<Response> WritesAPI::withdraw(JSONRequest request) {
     JSONRequest write = write_in(request);
     const Fields fields(request.object());
-    const Router::Route* const row =
-        write.path().starts_with("/api/") ? table_->router.select(write) : nullptr;
+    const bool is_api_write = write.path().starts_with(api_path) && !is_read(write.method());
+    const Router::Route* const row = is_api_write ? gateway_.select(write) : nullptr;
     if (row == nullptr) throw fields.refusal("path", "there is no write with this method and path");
-    if (!table_->with_one_key.contains(row)) co_return JSONResponse(200, {{"result", "unknown"}});
+    const PublicRoute& route = public_route(row->method, row->pattern);
+    if (!has_one_key(route)) co_return JSONResponse(200, {{"result", "unknown"}});
 
-    const bool is_guarded = table_->guarded.contains(row);
+    const bool is_guarded = !route.passes_key_to_log();
     nlohmann::json note{
         {"path", is_guarded ? RepetitionGuard::begin_path : key_path_of(write, row->pattern)}};
     if (const auto account = fields.find("account")) note["account"] = account->whole_number();

@@ -1,13 +1,9 @@
 #pragma once
 
-#include <memory>
-#include <vector>
-
 #include "common/http/json_request.h"
 #include "common/runtime/task.h"
 #include "services/gateway/backend/write_path.h"
-#include "services/gateway/routes/repetition_guard.h"
-#include "services/gateway/routes/route.h"
+#include "services/gateway/routes/public_handler.h"
 
 namespace gavel::gateway {
 
@@ -17,21 +13,16 @@ namespace gavel::gateway {
 // way. So the auction service logs a note under that key. Whichever of the two comes second in the
 // log is refused as a reuse of the key.
 //
-// Loop thread only; borrows the write path and the guard.
-class WritesAPI {
+// Loop thread only; borrows everything.
+class WritesAPI : public PublicHandler {
   public:
-    // `routes` are those whose writes can be withdrawn.
-    WritesAPI(const std::vector<Route>& routes, WritePath& writes, const RepetitionGuard& guard);
-    ~WritesAPI();
-    WritesAPI(const WritesAPI&) = delete;
-    WritesAPI& operator=(const WritesAPI&) = delete;
-
-    Task<Response> withdraw(JSONRequest request);
+    // `gateway` has the routes whose writes can be withdrawn.
+    WritesAPI(RouteGate& gate, const Router& gateway, WritePath& writes);
 
   private:
-    struct Table;
+    Task<Response> withdraw(JSONRequest request);
 
-    const std::unique_ptr<const Table> table_;
+    const Router& gateway_;
     WritePath& writes_;
     const RepetitionGuard& guard_;
 };

@@ -93,13 +93,20 @@ void add_account(ViewerRequest& viewer, const CallerAccount& caller) {
 
 }  // namespace
 
-Response StreamAPI::poll(const JSONRequest& request) {
+StreamAPI::StreamAPI(RouteGate& gate, const AuctionsView& view, EventHub& hub,
+                     const AccountLookup& lookup, AccessMode access)
+    : PublicHandler(gate), view_(view), hub_(hub), lookup_(lookup), access_(access) {
+    route("GET", "/api/updates/stream", &StreamAPI::subscribe);
+    route("GET", "/api/updates", &StreamAPI::poll);
+}
+
+void StreamAPI::poll(const JSONRequest& request, const Responder& respond) {
     StreamShape shape;
     shape.without_bids = true;
     shape.sale_id = read_sale_query(request);
     shape.notices = read_switch(request, "notices");
     if (!view_.caught_up())
-        return JSONResponse::unavailable("the gateway is catching up, try again");
+        return respond(JSONResponse::unavailable("the gateway is catching up, try again"));
     PollText text = hub_.poll(shape, last_event_of(request), accepts_gzip(request.headers()));
     Response response;
     response.body = std::move(text.bytes);
@@ -110,7 +117,7 @@ Response StreamAPI::poll(const JSONRequest& request) {
         response.headers.set("Content-Encoding", "gzip");
         response.headers.set("Vary", "Accept-Encoding");
     }
-    return response;
+    respond(std::move(response));
 }
 
 void StreamAPI::subscribe(const JSONRequest& request, const Responder& respond) {

@@ -6,22 +6,22 @@
 #include "services/contract/account.h"
 #include "services/gateway/backend/auctions_view.h"
 #include "services/gateway/requests/account_lookup.h"
+#include "services/gateway/routes/public_handler.h"
 #include "services/gateway/stream/event_hub.h"
 
 namespace gavel::gateway {
 
 // `GET /api/updates/stream`: reads what a client wants, and subscribes it to the hub if there is
 // room. `GET /api/updates` polls the same events. Loop thread only; borrows everything.
-class StreamAPI {
+class StreamAPI : public PublicHandler {
   public:
-    StreamAPI(const AuctionsView& view, EventHub& hub, const AccountLookup& lookup,
-              AccessMode access)
-        : view_(view), hub_(hub), lookup_(lookup), access_(access) {}
-
-    void subscribe(const JSONRequest& request, const Responder& respond);
-    Response poll(const JSONRequest& request);
+    StreamAPI(RouteGate& gate, const AuctionsView& view, EventHub& hub, const AccountLookup& lookup,
+              AccessMode access);
 
   private:
+    void subscribe(const JSONRequest& request, const Responder& respond);
+    void poll(const JSONRequest& request, const Responder& respond);
+
     const AuctionsView& view_;
     EventHub& hub_;
     const AccountLookup& lookup_;

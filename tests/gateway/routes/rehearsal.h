@@ -8,13 +8,13 @@
 #include <vector>
 
 #include "common/base/json.h"
-#include "services/gateway/route_table.h"
+#include "services/gateway/routes/public_route.h"
 #include "tests/auction/images.h"
 #include "tests/gateway/fake_sink.h"
 #include "tests/gateway/platform.h"
 
-// Makes a valid request for each row of the route table and each kind of caller, so a new row is
-// tested at once. If `{}` is no valid body for it, or its path has a new parameter, it needs a line
+// Makes a valid request for each operation and each kind of caller, so a new operation is tested
+// at once. If `{}` is no valid body for it, or its path has a new parameter, it needs a line
 // in Rehearsal::request_for().
 
 namespace gavel::gateway::rehearsal {
@@ -24,7 +24,7 @@ using nlohmann::json;
 inline const Headers as_house{{caller_header, "house"}};
 inline const std::string execute_route = "POST /auction.AuctionGateway/Execute";
 
-inline std::string key_of(const Route& route) {
+inline std::string key_of(const PublicRoute& route) {
     return std::string(route.method) + ' ' + std::string(route.pattern);
 }
 
@@ -37,7 +37,7 @@ struct Kind {
     bool is_suspended = false;
 };
 
-// The status with which the table refuses this kind of caller; 0 if it admits it.
+// The status with which the description refuses this kind of caller; 0 if it admits it.
 inline int refusal_by(const Callers& callers, AccessMode mode, const Kind& kind) {
     if (callers.guests == Guests::always) return 0;
     const bool is_free = callers.guests == Guests::in_open_mode && mode == AccessMode::open;
@@ -119,7 +119,7 @@ class Rehearsal {
 
     // A valid request about what the visitor has the best claim to: in open mode a free name and a
     // lot without an owner, else the own account and the own lot.
-    Attempt request_for(const Route& route, const Visitor& who) {
+    Attempt request_for(const PublicRoute& route, const Visitor& who) {
         const std::string key = key_of(route);
         const std::string of_lot = "POST /api/auctions/<auction_id>/";
         const bool needs_owner = key == "PATCH /api/auctions/<auction_id>" ||
@@ -172,7 +172,6 @@ class Rehearsal {
         fill("<webhook_id>", [&] { return webhook(); });
         fill("<sha256>", [&] { return stored_image(); });
         fill("<payment>", [] { return "pi_1"; });
-        fill("<file>", [] { return "viewer.js"; });
 
         const json bid{{"bidder", bidder(who)}, {"amount", 60}};
         const json named{{"bidder", bidder(who)}};

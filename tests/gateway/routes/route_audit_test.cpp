@@ -9,7 +9,7 @@
 #include "services/contract/limits.h"
 #include "tests/gateway/routes/rehearsal.h"
 
-// The audit log has what the rows of the route table say, and the rows say enough.
+// The audit log has what the description of each operation says, and that says enough.
 
 namespace gavel::gateway::rehearsal {
 namespace {
@@ -76,7 +76,7 @@ void check_audit_of_each_route(AccessMode mode) {
                           {"house", Kind::cluster, Role::manager},
                           {"bidder", Kind::cookie, Role::bidder},
                           {"operator", Kind::cookie, Role::manager}};
-    for (const Route& route : public_routes()) {
+    for (const PublicRoute& route : public_routes()) {
         for (const Kind& kind : kinds) {
             const Visitor who = site.visitor(kind);
             const Audited result = site.send(route.method, site.request_for(route, who), who);
@@ -99,12 +99,12 @@ TEST_CASE("audit: each route leaves a row exactly if its policy says so") {
 
 TEST_CASE("audit: each write is audited, except new lots and their pictures") {
     std::set<std::string> unaudited;
-    for (const Route& route : public_routes()) {
+    for (const PublicRoute& route : public_routes()) {
         CHECK(route.policy.audit.when != When::never);
         if (route.method != "GET" && route.policy.audit.when == When::refused)
             unaudited.insert(key_of(route));
     }
-    for (const Route& route : go_routes()) unaudited.erase(key_of(route));
+    std::erase_if(unaudited, [](const auto& key) { return key.contains("AuctionGateway"); });
     CHECK(unaudited == std::set<std::string>{"POST /api/auctions", "POST /api/auctions/bulk",
                                              "POST /api/images"});
 }
@@ -116,7 +116,7 @@ const json& resolved(const json& document, const json& schema) {
 }
 
 // The members of a route's request in openapi.json, with their schemas.
-json members_of(const json& document, const Route& route) {
+json members_of(const json& document, const PublicRoute& route) {
     std::string path(route.pattern);
     std::replace(path.begin(), path.end(), '<', '{');
     std::replace(path.begin(), path.end(), '>', '}');
@@ -136,7 +136,7 @@ TEST_CASE("audit: a route shows each number and choice of its request, unless th
         "language", "images",      "estimate_low",   "estimate_high", "cover", "sponsors",
         "image",    "level_texts", "expirationTime", "seat_question", "notify"};
     const json document = Rehearsal(AccessMode::open).openapi();
-    for (const Route& route : public_routes()) {
+    for (const PublicRoute& route : public_routes()) {
         const Audit& audit = route.policy.audit;
         if (audit.when == When::refused) continue;
         std::set<std::string> shown;

@@ -14,7 +14,7 @@ import jsonschema
 
 from harness.accounts import Person, people, sign_in
 from harness.fake_stripe import start_fake_stripe
-from harness.gavel_process import OPERATOR, ROOT, Platform, free_port
+from harness.gavel_process import OPERATOR, Platform, free_port
 from harness.health import wait_verdict
 from harness.http_client import Answer, call
 from harness.openapi import ACCEPT, Description
@@ -70,15 +70,6 @@ UNANSWERED |= {"RestoreState", "GivenUpCount",
 UNANSWERED |= {"FoundMoney", "Payer", "CardStatus.unassigned.found"}
 # test_restore_wait.py has the wait after a restore.
 UNANSWERED |= {"CardStatus.restore_waiting", "Sales.restore_waiting"}
-
-
-def served_routes() -> set[tuple[str, str]]:
-    """The rows of the gateway's route table, and the route that every port has."""
-    source = (ROOT / "services/gateway/route_table.cpp").read_text()
-    found = re.findall(r'\{"([A-Z]+)",\s*"([^"]+)"', source)
-    routes = {(method, re.sub(r"<(\w+)>", r"{\1}", path)) for method, path in found
-              if not path.startswith("/docs")}  # a page for people
-    return routes | {("GET", "/metrics")}
 
 
 class Walk(SystemTest):
@@ -874,9 +865,6 @@ class Walk(SystemTest):
 
 
 class OpenAPI(Walk):
-    def test_the_document_has_exactly_the_routes_of_the_gateway(self):
-        self.assertEqual(set(self.api.operations), served_routes())
-
     def test_the_document_is_valid(self):
         references = re.findall(r'"\$ref": "([^"]+)"', json.dumps(self.api.document))
         self.assertGreater(len(references), 50)

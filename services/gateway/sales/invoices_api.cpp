@@ -1,4 +1,4 @@
-#include "services/gateway/house/invoices_api.h"
+#include "services/gateway/sales/invoices_api.h"
 
 #include <cstdint>
 
@@ -24,8 +24,21 @@ void add_qr_code(nlohmann::json& code) {
 
 }  // namespace
 
+InvoicesAPI::InvoicesAPI(RouteGate& gate, const AuctionsView& view, WritePath& writes, Relay& relay)
+    : PublicHandler(gate), view_(view), writes_(writes), relay_(relay) {
+    const std::string invoice = "/api/sales/<sale_id>/invoices/<account>";
+    const std::string statement = "/api/sales/<sale_id>/statements/<account>";
+    route("GET", invoice, &InvoicesAPI::read);
+    route("GET", invoice + "/payment_codes", &InvoicesAPI::read_payment_codes);
+    route("POST", invoice + "/payments", &InvoicesAPI::write_money);
+    route("POST", invoice + "/refunds", &InvoicesAPI::write_money);
+    route("GET", statement, &InvoicesAPI::read);
+    route("POST", statement + "/payouts", &InvoicesAPI::write_money);
+    route("POST", "/api/stripe/webhook", &InvoicesAPI::take_stripe_message);
+}
+
 Task<Response> InvoicesAPI::read(JSONRequest request) {
-    Response answer = co_await relay_.fetch_secret(request);
+    Response answer = co_await relay_.fetch(request);
     const auto index =
         parse_number<std::uint64_t>(answer.headers.find(changed_header).value_or(""));
     answer.headers.remove(changed_header);
@@ -34,19 +47,12 @@ Task<Response> InvoicesAPI::read(JSONRequest request) {
 }
 
 Task<Response> InvoicesAPI::read_payment_codes(JSONRequest request) {
-    Response answer = co_await relay_.fetch_secret(request);
+    Response answer = co_await relay_.fetch(request);
     if (answer.status != 200) co_return answer;
     nlohmann::json body = parse_json(answer.body);
     for (auto& code : body.at("codes")) add_qr_code(code);
     answer.body = json_text(body);
     co_return answer;
-}
-
-// The sale's id is passed in place of an auction's id, which enables If-Match. No auction has the
-// same id as a sale, so the precondition uses the log index from the client's ETag unchanged.
-void InvoicesAPI::write(const JSONRequest& request, const Responder& respond) {
-    const std::uint64_t sale_id = parse_id(request.path_parameter("sale_id")).value_or(0);
-    writes_.send_body(request, path_after_api(request), sale_id, respond);
 }
 
 void InvoicesAPI::write_money(const JSONRequest& request, const Responder& respond) {
@@ -55,7 +61,7 @@ void InvoicesAPI::write_money(const JSONRequest& request, const Responder& respo
                         "no money was recorded, because the page has not said which state of the "
                         "bill it shows (If-Match); check the balance, and try again");
     }
-    write(request, respond);
+    relay_.write(request, Relay::Condition::of_sale, respond);
 }
 
 void InvoicesAPI::take_stripe_message(const JSONRequest& request, const Responder& respond) {

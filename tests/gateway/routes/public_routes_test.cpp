@@ -1,21 +1,23 @@
-#include "services/gateway/route_table.h"
-
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <map>
 #include <optional>
-#include <regex>
 #include <set>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "common/base/crypto.h"
 #include "common/base/json.h"
+#include "services/gateway/routes/public_route.h"
+#include "services/gateway/requests/admission.h"
+#include "tests/gateway/gate.h"
 #include "tests/gateway/routes/rehearsal.h"
 #include "tests/support/fake_service_client.h"
 
-// The route table is true: with all services, each row admits exactly the callers that it names.
+// With all services, each operation admits exactly the callers that its description names.
 
 namespace gavel::gateway::rehearsal {
 namespace {
@@ -24,7 +26,7 @@ void check_each_route(AccessMode mode) {
     Rehearsal site(mode);
     const std::vector<Kind> kinds = site.kinds();
     std::map<std::string, Visitor> visitors;
-    for (const Route& route : public_routes()) {
+    for (const PublicRoute& route : public_routes()) {
         for (const Kind& kind : kinds) {
             if (!visitors.contains(kind.name)) visitors[kind.name] = site.visitor(kind);
             const Visitor& who = visitors[kind.name];
@@ -46,15 +48,26 @@ void check_each_route(AccessMode mode) {
     }
 }
 
-TEST_CASE("route table: with accounts, each route admits exactly the callers of its row") {
+TEST_CASE("routes: with accounts, each route admits exactly the callers that it declares") {
     check_each_route(AccessMode::accounts);
 }
 
-TEST_CASE("route table: in open mode, each route admits exactly the callers of its row") {
+TEST_CASE("routes: in open mode, each route admits exactly the callers that it declares") {
     check_each_route(AccessMode::open);
 }
 
-TEST_CASE("route table: a body with too many values is refused before it is passed on") {
+TEST_CASE("routes: no path has two routes, so the order of the handlers does not matter") {
+    Router router("gateway");
+    for (const PublicRoute& route : public_routes())
+        router.add(route.method, route.pattern, route.policy, nullptr);
+    for (const PublicRoute& route : public_routes()) {
+        INFO(key_of(route));
+        CHECK(std::ranges::count(router.routes_of(route.pattern), route.method,
+                                 &Router::Route::method) == 1);
+    }
+}
+
+TEST_CASE("routes: a body with too many values is refused before it is passed on") {
     Rehearsal site(AccessMode::open);
     for (const auto& [path, most] :
          {std::pair("/api/sales", 15'000U), std::pair("/api/auctions/bulk", 50'000U)}) {
@@ -64,7 +77,7 @@ TEST_CASE("route table: a body with too many values is refused before it is pass
     }
 }
 
-TEST_CASE("route table: the longest list of lots with the most increments is accepted") {
+TEST_CASE("routes: the longest list of lots with the most increments is accepted") {
     Rehearsal site(AccessMode::open);
     json lot{{"name", "Lamp"}, {"starting_bid", 5}};
     for (int row = 1; row < 50; ++row) lot["increments"].push_back({{"below", row}, {"step", 1}});
@@ -78,11 +91,11 @@ TEST_CASE("route table: the longest list of lots with the most increments is acc
     CHECK(parse_json(answer->body())["created"] == 200);
 }
 
-TEST_CASE("route table: each command of the Go dialect admits the callers of its REST route") {
+TEST_CASE("routes: each command of the Go dialect admits the callers of its REST route") {
     for (const AccessMode mode : {AccessMode::open, AccessMode::accounts}) {
         Rehearsal site(mode);
         std::map<std::string, Callers> rows;
-        for (const Route& route : public_routes()) rows.emplace(key_of(route), route.callers);
+        for (const PublicRoute& route : public_routes()) rows.emplace(key_of(route), route.callers);
         for (const Kind& kind : site.kinds()) {
             const Visitor who = site.visitor(kind);
             for (const char* port : {"gateway", "go_gateway"}) {
@@ -109,7 +122,7 @@ TEST_CASE("route table: each command of the Go dialect admits the callers of its
     }
 }
 
-TEST_CASE("route table: only operators reach the lots, bids and credentials of other accounts") {
+TEST_CASE("routes: only operators reach the lots, bids and credentials of other accounts") {
     Rehearsal site(AccessMode::accounts);
     const std::set<std::string> about_one_account{
         "PATCH /api/auctions/<auction_id>",
@@ -138,7 +151,7 @@ TEST_CASE("route table: only operators reach the lots, bids and credentials of o
     const Visitor stranger = site.visitor(seller);
     const Visitor manager = site.visitor({"operator", Kind::cookie, Role::manager});
     std::size_t found = 0;
-    for (const Route& route : public_routes()) {
+    for (const PublicRoute& route : public_routes()) {
         if (!about_one_account.contains(key_of(route))) continue;
         ++found;
         const Attempt attempt = site.request_for(route, site.visitor(seller));
@@ -155,39 +168,9 @@ TEST_CASE("route table: only operators reach the lots, bids and credentials of o
     CHECK(found == about_one_account.size());
 }
 
-TEST_CASE("route table: /openapi.json has the same routes, and says which need a credential") {
-    Rehearsal site(AccessMode::open);
-    const json document = site.openapi();
-    std::map<std::string, json> described;  // the `security` of each operation
-    for (const auto& [path, operations] : document.at("paths").items()) {
-        for (const auto& [name, operation] : operations.items()) {
-            std::string method = name;
-            for (char& c : method) c = static_cast<char>(c - 'a' + 'A');
-            const std::string pattern =
-                std::regex_replace(path, std::regex(R"(\{(\w+)\})"), "<$1>");
-            described[method + ' ' + pattern] = operation.at("security");
-        }
-    }
-    CHECK(described.erase("GET /metrics") == 1);  // the port's own
-    for (const Route& route : public_routes()) {
-        if (route.pattern.starts_with("/docs")) continue;  // a page for people
-        INFO(key_of(route));
-        const auto operation = described.extract(key_of(route));
-        CHECK_FALSE(operation.empty());
-        if (operation.empty()) continue;
-        bool takes_guests = operation.mapped().empty();
-        bool takes_credentials = false;
-        for (const json& way : operation.mapped())
-            (way.empty() ? takes_guests : takes_credentials) = true;
-        CHECK(takes_guests == (route.callers.guests != Guests::never));
-        if (route.callers.guests != Guests::always) CHECK(takes_credentials);
-    }
-    for (const auto& operation : described) FAIL_CHECK("the table has no " << operation.first);
-}
-
-TEST_CASE("route table: no write is for anybody, unless it has a check of its own") {
+TEST_CASE("routes: no write is for anybody, unless it has a check of its own") {
     std::set<std::string> open_writes;
-    for (const Route& route : public_routes()) {
+    for (const PublicRoute& route : public_routes()) {
         if (route.method != "GET" && route.callers.guests == Guests::always)
             open_writes.insert(key_of(route));
     }
@@ -198,109 +181,90 @@ TEST_CASE("route table: no write is for anybody, unless it has a check of its ow
               "POST /api/setup/phone", execute_route, "POST /auction.AuctionGateway/GetHistory"});
 }
 
-TEST_CASE("route table: a malformed request is refused before its caller, where it always was") {
+TEST_CASE("routes: a caller is refused before her malformed request") {
     Platform platform(AccessMode::open);
-    const auto status_of = [&](const char* method, const char* path, const char* body = "") {
-        return platform.send("gateway", method, path, body)->status();
+    const auto check_order = [&](const char* method, const char* path, const char* body,
+                                 int fault) {
+        INFO(method << " " << path);
+        CHECK(platform.send("gateway", method, path, body)->status() == 401);
+        CHECK(platform.send("gateway", method, path, body, as_house)->status() == fault);
     };
-    CHECK(status_of("POST", "/api/auctions/x/cancel") == 404);
-    CHECK(status_of("POST", "/api/auctions/x/offer") == 404);
-    CHECK(status_of("GET", "/api/settlement?format=x") == 400);
-    CHECK(status_of("GET", "/api/accounts?numbers=x") == 400);
-    CHECK(status_of("PATCH", "/api/accounts/1", "{}") == 400);
-    CHECK(status_of("DELETE", "/api/accounts/x") == 404);
-    CHECK(status_of("POST", "/api/tokens", R"({"expires_at":"x"})") == 400);
-    // The service behind the gateway reads these.
-    CHECK(status_of("PUT", "/api/house", "[") == 401);
-    CHECK(status_of("POST", "/api/webhooks", "[") == 401);
-    CHECK(status_of("GET", "/api/audit?limit=x") == 401);
+    check_order("POST", "/api/auctions/x/cancel", "", 404);
+    check_order("POST", "/api/auctions/x/offer", "", 404);
+    check_order("GET", "/api/settlement?format=x", "", 400);
+    check_order("GET", "/api/accounts?numbers=x", "", 400);
+    check_order("PATCH", "/api/accounts/1", "{}", 400);
+    check_order("DELETE", "/api/accounts/x", "", 404);
+    check_order("POST", "/api/tokens", R"({"expires_at":"x"})", 400);
+    check_order("PUT", "/api/house", "[", 400);
+    check_order("POST", "/api/webhooks", "[", 400);
+    check_order("GET", "/api/audit?limit=x", "", 400);
 }
 
-// Actions that begin before the check of their caller, and count what they do after it.
-struct EarlyActions {
-    static Task<Response> careful(EarlyActions* self, CallerCheck check) {
-        co_await check;
-        co_await step(self);
-        ++self->finished;
+// A route for operators, whose handler has one step.
+struct SlowHandler : Gated, PublicHandler {
+    SlowHandler() : PublicHandler(gate) {
+        route("GET", "/api/setup", &SlowHandler::work, {.has_deadline = true});
+    }
+    Task<Response> work(JSONRequest request) {
+        callers.push_back(caller_account(request).number);
+        const Task<> step = task_from([this](const Completion<>& done) { steps.push_back(done); });
+        co_await step;
+        ++finished;
         co_return no_content();
     }
-    static Task<> step(EarlyActions* self) {
-        return task_from([self](const Completion<>& done) { self->steps.push_back(done); });
-    }
-    static Task<Response> careless(EarlyActions* self, bool waits) {
-        if (waits) co_await step(self);
-        co_return no_content();
-    }
+    void add_undescribed_route() { route("GET", "/api/nothing", &SlowHandler::work); }
 
-    EarlyActions() : handler(scheduler, rows(), {}, lookup, AccessMode::accounts) {}
-    std::vector<Route> rows() {
-        RouteAction action([this](const APIs&, const JSONRequest& request, CallerCheck check) {
-            if (request.query("careless")) return careless(this, request.query("careless") == "1");
-            return careful(this, std::move(check));
-        });
-        action.has_deadline = true;
-        const RoutePolicy policy = internal(AnsweredBy::receiver);
-        return {{"GET", "/early", {.roles = {Role::manager}}, policy, action}};
-    }
-    auto ask(const std::string& query) {
-        return testing::ask(handler, "GET", "/early" + query, "",
-                            {{"Authorization", "Bearer gavel_x"}});
+    auto ask() {
+        return testing::ask(*this, "GET", "/api/setup", "", {{"Authorization", "Bearer gavel_x"}});
     }
     void find_caller(const char* role) {
-        const json caller{
-            {"account", 7}, {"role", role}, {"state", "active"}, {"limit", 0}, {"committed", 0}};
+        const json caller{{"account", 7}, {"role", role}, {"state", "active"}, {"limit", 0}};
         auctions.answer(200, json_text(caller), {{account_header, "7"}});
     }
 
-    testing::ManualScheduler scheduler;
-    testing::FakeServiceClient auctions;
-    AccountLookup lookup{auctions};
+    std::vector<AccountNumber> callers;
     std::vector<Completion<>> steps;
     int finished = 0;
-    RouteHandler handler;
 };
 
-TEST_CASE("route table: an action that begins before the check cannot answer a refused caller") {
-    EarlyActions actions;
-    const auto refused = actions.ask("");
-    actions.find_caller("bidder");
+TEST_CASE("routes: no handler starts before its caller is checked") {
+    SlowHandler handler;
+    const auto refused = handler.ask();
+    handler.find_caller("bidder");
     CHECK(refused->status() == 403);
     CHECK(refused->header(account_header) == "7");
-    CHECK(actions.steps.empty());
 
-    CHECK(actions.ask("?careless=0")->status() == 500);
-    const auto late = actions.ask("?careless=1");
-    actions.steps.at(0)();
-    CHECK_FALSE(late->arrived);
-    actions.find_caller("bidder");
-    CHECK(late->status() == 403);
+    const auto admitted = handler.ask();
+    CHECK(handler.callers.empty());
+    handler.find_caller("operator");
+    CHECK(handler.callers == std::vector<AccountNumber>{7});
+    handler.steps.at(0)();
+    CHECK(admitted->status() == 204);
 }
 
-TEST_CASE("route table: the work of an action goes on after its deadline") {
-    EarlyActions actions;
-    const auto answer = actions.ask("");
-    actions.scheduler.advance_ms(2'000);
-    actions.find_caller("operator");
-    actions.scheduler.advance_ms(gavel::limits::behind_cluster_timeout_ms - 2'000);
+TEST_CASE("routes: the work of a handler goes on after its deadline") {
+    SlowHandler handler;
+    const auto answer = handler.ask();
+    handler.scheduler.advance_ms(2'000);
+    handler.find_caller("operator");
+    handler.scheduler.advance_ms(gavel::limits::behind_cluster_timeout_ms - 2'000);
     CHECK(answer->status() == 504);
-    actions.steps.at(0)();
-    CHECK(actions.finished == 1);
+    handler.steps.at(0)();
+    CHECK(handler.finished == 1);
 }
 
-template <class... Parts>
-constexpr bool makes_row = requires(Parts... parts) {
-    Route{"GET", "/", parts...};
-};
-
-TEST_CASE("route table: a row without its callers or its policy does not compile") {
-    CHECK(makes_row<Callers, RoutePolicy, RouteAction>);
-    CHECK_FALSE(makes_row<Callers, RouteAction>);
-    CHECK_FALSE(makes_row<RoutePolicy, RouteAction>);
+TEST_CASE("routes: a route needs its description, and the gateway's own work needs its route") {
+    SlowHandler handler;
+    CHECK_THROWS_AS(handler.add_undescribed_route(), std::logic_error);
+    const std::vector<GatewayStatus::Service> listed;
+    Relay relay(handler.gate, handler.auctions, listed, handler.view, handler.writes);
+    CHECK_THROWS_AS(relay.forward_all_but(handler.router()), std::logic_error);
 }
 
-TEST_CASE("route table: all calls of the API count against the rate, except pictures and polls") {
+TEST_CASE("routes: all calls of the API count against the rate, except pictures and polls") {
     const auto limit_of = limits_of_routes();
-    for (const Route& route : public_routes()) {
+    for (const PublicRoute& route : public_routes()) {
         INFO(key_of(route));
         const bool is_of_api = route.pattern.starts_with("/api/") || route.method == "POST";
         const bool is_poll = key_of(route) == "GET /api/updates";
@@ -316,7 +280,7 @@ TEST_CASE("route table: all calls of the API count against the rate, except pict
         CHECK(limit_of({"GET", path}) == ClientLimit::none);
 }
 
-TEST_CASE("route table: a slash after the path does not turn an acceptance into a refusal") {
+TEST_CASE("routes: a slash after the path does not turn an acceptance into a refusal") {
     Rehearsal site(AccessMode::open);
     const std::string lot = "/api/auctions/" + site.lot(0);
     site.done("POST", lot + "/bid", {{"bidder", "ann"}, {"amount", 60}});
@@ -327,7 +291,7 @@ TEST_CASE("route table: a slash after the path does not turn an acceptance into 
     CHECK(answer.at("auction").at("settlement").at("offer").at("answer") == "ACCEPTED");
 }
 
-TEST_CASE("route table: a bid with a credential causes no request but its own") {
+TEST_CASE("routes: a bid with a credential causes no request but its own") {
     testing::ManualScheduler scheduler;
     testing::TestHost host(scheduler);
     testing::FakeServiceClient auctions;

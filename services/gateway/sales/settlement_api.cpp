@@ -1,4 +1,4 @@
-#include "services/gateway/house/settlement_api.h"
+#include "services/gateway/sales/settlement_api.h"
 
 #include <cstddef>
 #include <optional>
@@ -16,6 +16,7 @@
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/names.h"
+#include "services/gateway/requests/admission.h"
 #include "services/gateway/requests/answers.h"
 #include "services/gateway/requests/attempt.h"
 
@@ -163,6 +164,14 @@ struct SettlementAPI::Table {
     }
 };
 
+SettlementAPI::SettlementAPI(RouteGate& gate, Scheduler& loop, ServiceClient& auctions,
+                             const People& people)
+    : PublicHandler(gate), loop_(loop), auctions_(auctions), people_(people) {
+    route("GET", "/api/settlement", &SettlementAPI::list);
+    route("GET", "/api/settlement/me", &SettlementAPI::list_own);
+    route("POST", "/api/settlement/reminders", &SettlementAPI::remind, {run_again("reminded")});
+}
+
 Task<json> SettlementAPI::read_page(JSONRequest request, std::string query) {
     const std::string target = "/settlement?level=linearizable" + query;
     co_return object_for(
@@ -187,7 +196,7 @@ Task<json> SettlementAPI::read_named_page(JSONRequest request, std::string query
     co_return page;
 }
 
-Task<Response> SettlementAPI::list(JSONRequest request, CallerCheck check) {
+Task<Response> SettlementAPI::list(JSONRequest request) {
     const auto format = request.query("format");
     if (format && *format != "csv" && *format != "json") {
         throw invalid_field("format", "format must be csv or json");
@@ -195,7 +204,6 @@ Task<Response> SettlementAPI::list(JSONRequest request, CallerCheck check) {
     const bool is_table =
         format ? *format == "csv" : request.headers().has_token("Accept", "text/csv");
     const std::string query = page_query(request);
-    co_await check;
     if (is_table) co_return co_await list_as_table(request);
     co_return page_answer(co_await read_named_page(request, query));
 }
@@ -223,10 +231,10 @@ Task<Response> SettlementAPI::list_as_table(JSONRequest request) {
 }
 
 // Without accounts the lots of each name are public, but not their invoices.
-Task<Response> SettlementAPI::list_own(JSONRequest request, CallerCheck check) {
+Task<Response> SettlementAPI::list_own(JSONRequest request) {
     std::string bidder = normalize_name(request.query("bidder").value_or(""));
     std::string query = page_query(request);
-    const auto caller = co_await check;
+    const auto& caller = admission_of(request).caller;
     if (caller && caller->number != house_account) {
         bidder = name_of_account(caller->number);
     } else if (!caller && bidder.starts_with('#')) {
@@ -266,10 +274,9 @@ struct SettlementAPI::Debts {
     }
 };
 
-Task<Response> SettlementAPI::remind(JSONRequest request, CallerCheck check) {
+Task<Response> SettlementAPI::remind(JSONRequest request) {
     if (!people_.has_service()) throw HTTPError(404, no_mails_message);
     const auto chosen = read_chosen_accounts(request);
-    co_await check;
     Debts debts = co_await collect_debts(request);
     if (chosen) debts.keep_only(*chosen);
     const char* const path = is_done(request) ? "/mails/reachable" : "/mails/reminders";

@@ -10,6 +10,7 @@
 #include "services/contract/account.h"
 #include "services/gateway/accounts/people.h"
 #include "services/gateway/requests/account_lookup.h"
+#include "services/gateway/routes/public_handler.h"
 
 namespace gavel::gateway {
 
@@ -17,16 +18,15 @@ namespace gavel::gateway {
 // for spreadsheets, `GET /api/settlement/me`, and reminders of payments. The auction service has
 // the lots, the accounts service has the names and sends the reminders. Loop thread only; borrows
 // everything.
-class SettlementAPI {
+class SettlementAPI : public PublicHandler {
   public:
-    SettlementAPI(Scheduler& loop, ServiceClient& auctions, const People& people)
-        : loop_(loop), auctions_(auctions), people_(people) {}
-
-    Task<Response> list(JSONRequest request, CallerCheck check);
-    Task<Response> list_own(JSONRequest request, CallerCheck check);
-    Task<Response> remind(JSONRequest request, CallerCheck check);
+    SettlementAPI(RouteGate& gate, Scheduler& loop, ServiceClient& auctions, const People& people);
 
   private:
+    Task<Response> list(JSONRequest request);
+    Task<Response> list_own(JSONRequest request);
+    Task<Response> remind(JSONRequest request);
+
     struct Table;
     struct Debts;
 
