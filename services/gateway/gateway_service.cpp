@@ -172,4 +172,10 @@ void GatewayService::dispatch(JSONRequest&& request, Responder&& respond) const 
     row->answer(request, recorded);
 }
 
+void GatewayService::handle_unmatched(const JSONRequest& request, const Responder& respond) const {
+    if (request.path() == "/")
+        throw HTTPError(404, "not found: this port's API is described at /docs");
+    JSONRequestHandler::handle_unmatched(request, respond);
+}
+
 }  // namespace gavel::gateway

@@ -105,6 +105,7 @@ class GatewayService : public JSONRequestHandler {
     Task<> dispatch_with_trace(JSONRequest request, Responder respond) const;
     // Records requests for the audit log, and completes the headers of answers.
     void dispatch(JSONRequest&& request, Responder&& respond) const;
+    void handle_unmatched(const JSONRequest& request, const Responder& respond) const override;
     Response readiness() const;
     static std::vector<GatewayStatus::Service> services_behind(const Clients& clients);
     // Probes the auction service each second while the event stream has subscribers. Bidding is

@@ -439,6 +439,7 @@ TEST_CASE("invalid requests are refused and not passed on") {
         {"/api/auctions/x/close", "", 404, "auction not found"},
         {"/api/auctions/1/bids/bulk", R"({"bids":{}})", 400, "bids must be a non-empty list"},
         {"/api/nope", "", 404, "not found"},
+        {"/", "", 404, "not found: this port's API is described at /docs"},
     };
     for (const auto& row : rows) {
         CAPTURE(row.target);
