@@ -18,8 +18,8 @@ from pathlib import Path
 SOURCES = Path(__file__).resolve().parent.parent / "frontend/static"
 ENTRIES = ("app.js", "entries/*.js", "styles/*.css")
 # These keep their names: browsers, the manual or the server look for them.
-COPIED = ("*.svg", "*.png", "*.webmanifest", "fonts/*.woff2", "texts/*.json", "texts/staff/*.json",
-          "service_worker.js", "styles/page.css", "styles/tokens.css")
+COPIED = ("*.svg", "*.png", "*.ico", "*.webmanifest", "fonts/*.woff2", "texts/*.json",
+          "texts/staff/*.json", "service_worker.js", "styles/page.css", "styles/tokens.css")
 # scripts/lint checks the sources against the supported browsers, so their syntax stays as it is.
 OPTIONS = ("--bundle", "--splitting", "--format=esm", "--target=es2022", "--minify",
            "--charset=utf8", "--sourcemap", "--external:*.woff2", "--entry-names=[name]-[hash]",

@@ -80,5 +80,13 @@ TEST_CASE("files with a hash may be kept for good, but not their substitutes aft
     CHECK(get("assets/staff-AAAAAAAA.js")->status() == 404);
 }
 
+TEST_CASE("a browser finds /favicon.ico, which it requests for a document that names no icon") {
+    BundledFrontend frontend;
+    const auto icon = testing::ask(frontend.handler, "GET", "/favicon.ico");
+    CHECK(icon->status() == 200);
+    CHECK(icon->header("Content-Type") == "image/x-icon");
+    CHECK(icon->body().starts_with(std::string_view("\0\0\1\0", 4)));  // the signature of ICO
+}
+
 }  // namespace
 }  // namespace gavel::frontend

@@ -69,6 +69,13 @@ class PlainBuild(unittest.TestCase):
         basic = self.shell("sed -n '/^.basic]/,/^.full]/p' tests/tiers/tiers.txt | grep -c ^[a-z]")
         self.assertIn(f" 0 tests failed out of {basic.strip()}\n", results)
 
+        # Configuring also accepts the ordinary browser, which requests icons, too.
+        self.shell("apt-get install -qq --no-install-recommends chromium >/dev/null; "
+                   "cmake -S . -B build -DCHROMIUM=/usr/bin/chromium")
+        results = self.shell("ctest --test-dir build --output-on-failure --no-tests=error "
+                             "-L browser")
+        self.assertNotIn("did not run", results)
+
 
 if __name__ == "__main__":
     if subprocess.run("docker info", shell=True, capture_output=True).returncode != 0:
