@@ -255,6 +255,7 @@ test('the first guest is not taken for a second line of the header', async () =>
 
 test('a placeholder needs consent, and a ditto repeats the cell above', async () => {
   await expectGuests('First,Last\nTBD,TBD\n+1,\nTom,Guest', ['TBD TBD?', '+1?', 'Tom Guest']);
+  await expectGuests('Name,Email\nIda,\n***,\n```', ['Ida', '***?', '```?']);
   await expectContacts('First,Last,Street,Table\nIda,Voss,Kade 7,3\nTom,Ditto,Same as above,ditto',
     'Ida Voss|Kade 7|3', 'Tom Ditto|Kade 7|3');
 });
@@ -436,6 +437,10 @@ test('vCards are read as a list', async () => {
   'Ida May Voss|i@example.org|4 Elm Road\nBack, left\nAshby OR 97000', 'Liv Böll', 'Tom Dea');
   const polish = card('N;CHARSET=Windows-1250;ENCODING=QUOTED-PRINTABLE:Bem;=A3ucja');
   await expectContacts(readVcards(polish, 9), 'Łucja Bem');
+  await expectContacts(readVcards(
+    card('FN;ENCODING=QUOTED-PRINTABLE:Liv=', ' B=C3=B6ll', 'EMAIL;PREF:l@example.org')
+    + card('FN:Zoe\u0308 Abel', 'EMAIL;TYPE=', ' HOME:z@example.org'), 9),
+  'Liv Böll|l@example.org', 'Zo\u00eb Abel|z@example.org');
 });
 
 test('the export of a ticket shop leads to no question', async () => {

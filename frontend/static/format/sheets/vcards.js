@@ -31,10 +31,15 @@ function unquoted(value, parameters) {
     Uint8Array.from(codes.slice(1).split('='), (code) => parseInt(code, 16))));
 }
 
+/** @param {string} line */
+function unfolded(line) {
+  return line.replace(/\n[ \t]/g, '');
+}
+
 /** @param {string} value */
 function componentsOf(value) {
   return value.replace(/\\.|;/gs, (sign) => (sign[1] ?? '\0').replace(/n/i, '\n')).split('\0')
-    .map((component) => component.trim());
+    .map((component) => component.trim().normalize());
 }
 
 /**
@@ -44,14 +49,16 @@ function componentsOf(value) {
 function cellsOf(card) {
   /** @type {Map<string, string[]>} */
   const values = new Map();
-  const lines = card.split('\n');
+  const lines = card.split(/\n(?![ \t])/);
   for (let i = 0; i < lines.length; i += 1) {
-    const [head, name, parameters] = PROPERTY.exec(lines[i].slice(0, HEAD_SEEN)) ?? [];
+    const [head, name, parameters] = PROPERTY.exec(unfolded(lines[i].slice(0, HEAD_SEEN))) ?? [];
     if (head === undefined) continue;
-    let value = lines[i].slice(head.length);
+    let line = lines[i];
+    let value = unfolded(line).slice(head.length);
     if (/quoted-printable/i.test(parameters)) {
-      for (; lines[i].endsWith('=') && i + 1 < lines.length; i += 1) value += `\n${lines[i + 1]}`;
-      value = unquoted(value.replaceAll('=\n', ''), parameters);
+      // Such a value goes on after a line that ends with "=", and a blank there is a part of it.
+      for (; lines[i].endsWith('=') && i + 1 < lines.length; i += 1) line += `\n${lines[i + 1]}`;
+      value = unquoted(unfolded(line.replaceAll('=\n', '')).slice(head.length), parameters);
     }
     const key = name.toUpperCase();
     if (key in COLUMNS && (!values.has(key) || /pref(?!=[2-9])/i.test(parameters))) {
@@ -68,8 +75,7 @@ function cellsOf(card) {
  * @returns {import('./csv_lines.js').Sheet}
  */
 export function readVcards(text, most) {
-  const cards = text.replace(/\r\n?/g, '\n').replace(/\n[ \t]/g, '')
-    .split(/BEGIN:VCARD$/im, most + 2).slice(1);
+  const cards = text.replace(/\r\n?/g, '\n').split(/BEGIN:VCARD$/im, most + 2).slice(1);
   const lines = [Object.values(COLUMNS).flat(), ...cards.map(cellsOf)]
     .map((cells, number) => ({ number, cells, isEntry: true }))
     .filter(({ cells }) => cells.some(Boolean));

@@ -47,9 +47,9 @@ const ADDRESS =
 const NO_LIMIT = /^(?:any|unlimited|no limit|unbegrenzt|ohne limit)$/i;
 const NO_PADDLE = /^(?:tb[acd]|\?+|pending|offen|folgt)$/i;
 const NO_NAME = /^$|\d|guests|limit|gäste|personen/i;
-const PLACEHOLDER = new RegExp('^(?:(?:tb[acd]|n\\. ?n\\.?|n/a|[?-]{1,9}|\\+ ?1|plus one'
-  + '|info requested|unknown|unbekannt|begleitung|accompagnant|acompañante|accompagnatore'
-  + '|introducé)(?: |$))+$', 'i');
+const PLACEHOLDER = new RegExp('^(?:(?:tb[acd]|n\\. ?n\\.?|n/a|[\\p{P}\\p{S}]{1,9}|\\+ ?1'
+  + '|plus one|info requested|unknown|unbekannt|begleitung|accompagnant|acompañante|accompagnatore'
+  + '|introducé)(?: |$))+$', 'iu');
 const DITTO =
   /^(?:["”〃]|-"-|ditt?o|dto\.|[ií]dem|(?:same )?as above|s\. ?o\.|(?:siehe|wie) oben)$/i;
 const GENERATION = /\s(?:[js]n?r|jun|sen|ii+|iv)\.?$/i;
