@@ -8,8 +8,8 @@ import { lazily, userLocale } from './locale.js';
 export const CSV_BEGIN = '\ufeff';
 
 // Spreadsheets run such cells as formulas, and users choose the names in them. They get an
-// apostrophe, which readCsv() removes.
-export const FORMULA = /^'*[=+\-@\t\r\n＝＋－＠]/;
+// apostrophe, which readCsv() removes. A negative number with a decimal comma is no formula.
+export const FORMULA = /^(?!-\d+,\d+$)'*[=+\-@\t\r\n＝＋－＠]/;
 
 // Spreadsheets expect semicolons where the comma is the decimal sign, and in Switzerland.
 const notation = lazily(() => {
@@ -21,13 +21,11 @@ const notation = lazily(() => {
 });
 
 export function csvLine(cells) {
+  const { decimal, separator: delimiter } = notation();
+  const local = cells.map((cell) => (
+    typeof cell === 'number' && decimal === ',' && !Number.isInteger(cell)
+      ? String(cell).replace('.', ',') : cell));
   // Both separators are quoted, since the file may be opened in another country.
   const quotes = (text, i) => typeof cells[i] !== 'number' && /[,;]/.test(text);
-  return `${Papa.unparse([cells.map(cell)], { delimiter: notation().separator, quotes })}\r\n`;
-}
-
-function cell(value) {
-  if (value === null || value === undefined) return '';
-  if (typeof value === 'number') return String(value).replace('.', notation().decimal);
-  return FORMULA.test(value) ? `'${value}` : String(value);
+  return `${Papa.unparse([local], { delimiter, quotes, escapeFormulae: FORMULA })}\r\n`;
 }

@@ -339,7 +339,7 @@ scenario('a credit note, refund and payout leave a report without open balances'
   await expectText(shown(page.locator('.report-summary')),
     '1 bill is not paid. 1 buyer has a credit. 1 consignor is not paid. '
     + 'Invoices not issued yet: 2.');
-  assert.match(await csv(), new RegExp(`,-41\\.33,{7}\r\n'=Bob Lee #${bob.number},91,{7}\r\n`));
+  assert.match(await csv(), new RegExp(`,-41\\.33,{7}\r\n"'=Bob Lee #${bob.number}",91,{7}\r\n`));
   await dashboard.inspect('report');
 
   await follow('Checkout');

@@ -217,13 +217,14 @@ test('the entities of HTML are decoded once, and a link stays as it is', async (
 
 test('CSV files are written for the spreadsheets of the user’s country', async () => {
   for (const [languages, line] of [
-    [['en-US'], '1.5,"a;b",\'=1+1\r\n'], [['de-AT', 'en'], '1,5;"a;b";\'=1+1\r\n'],
-    [['de-CH'], '1.5;"a;b";\'=1+1\r\n'],
+    [['en-US'], '1.5,-2.5,-3,"a;b","\'=1+1"\r\n'],
+    [['de-AT', 'en'], '1,5;-2,5;-3;"a;b";"\'=1+1"\r\n'],
+    [['de-CH'], '1.5;-2.5;-3;"a;b";"\'=1+1"\r\n'],
   ]) {
     assert.equal(await inPage(async (cells) => {
       const { csvLine } = await import('/format/csv.js');
       return csvLine(cells);
-    }, [1.5, 'a;b', '=1+1'], { languages }), line);
+    }, [1.5, -2.5, -3, 'a;b', '=1+1'], { languages }), line);
   }
 });
 

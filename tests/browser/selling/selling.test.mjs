@@ -308,8 +308,11 @@ test('CSV is read and written with the quotes, separators and line ends of sprea
     assert.deepEqual(cells('"a, ""b""\nc", 1'), [['a, "b"\nc', '1']]);
     assert.deepEqual(cells('\n \n'), []);
     assert.deepEqual(readCsv('a, 1\n"open, 1\nb, 2').lines
-      .map((line) => line.hasOpenQuote && [line.number, line.lastNumber]), [false, [2, 3]]);
+      .map((line) => line.quoteError && [line.number, line.lastNumber]), [undefined, [2, 3]]);
     assert.deepEqual(readCsv('a\n\n"b\nc"\nd').lines.map(({ number }) => number), [1, 3, 5]);
     assert.equal(csvLine(['=1+1', 'a"b', null, 2.5, '-x', 'é, ü']),
-      '\'=1+1,"a""b",,2.5,\'-x,"é, ü"\r\n');
+      '"\'=1+1","a""b",,2.5,"\'-x","é, ü"\r\n');
+    const formulas = ['=1\n+1', '+1', '-1', '-1,5+A1', '-1,5\n+A1', '@A1', '＝1', "'=1", "'-1,5"];
+    assert.equal(csvLine(formulas), `${formulas.map((text) => `"'${text}"`).join()}\r\n`);
+    assert.deepEqual(cells(csvLine(formulas)), [formulas]);
   });

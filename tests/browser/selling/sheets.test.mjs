@@ -28,7 +28,8 @@ function expectLots(sheet, expected, options) {
 const problemsIn = (sheet, options) => (
   catalogueIn(sheet, options).lots.map(({ problems = '' }) => problems));
 
-const separatorsIn = (text) => separatorsOf(readCsv(text), catalogueIn(text).grid);
+const readingsOf = (text) => separatorsOf(readCsv(text), catalogueIn(text).grid);
+const separatorsIn = (text) => readingsOf(text).map(({ separator }) => separator);
 
 // The sheet after the user has answered the question about its separator, if there is one.
 const answered = (text, separator) => (
@@ -68,7 +69,8 @@ test('a doubtful separator is a question', () => {
   assert.deepEqual(separatorsIn('Fair\nLot;Title\n1;Harp'), [';', ',']);
   assert.deepEqual(separatorsIn('Title;Text\nHarp;Old\nKite'), [';', ',']);
   assert.deepEqual(separatorsIn('Title\tText\nHarp\tOld\nKite\t'), []);
-  assert.deepEqual(separatorsIn('Harp;1,50\nKite;2,50'), [',', ';']);
+  assert.deepEqual(readingsOf('Harp;1,50\nKite;2,50'),
+    [{ separator: ',', cells: ['Harp;1', '50'] }, { separator: ';', cells: ['Harp', '1,50'] }]);
   for (const text of ['Title;Price\nHarp;1,50', 'Title\nHarp; old', 'Harp\t1,50', 'sep=;\na;1,5']) {
     assert.deepEqual(separatorsIn(text), [], text);
   }
@@ -271,6 +273,22 @@ test('a comma in an amount without quotes refuses its line', () => {
     'Price “2”: The next cell is 400. An amount with a comma needs quotation marks.', '']);
 });
 
+test('a blank before a quotation mark is a problem in its line', () => {
+  const blank = 'A cell in this line has a space before its first quotation mark. '
+    + 'Remove that space.';
+  const text = 'Title, Price, Description\nMap, 4, "Old"';
+  assert.deepEqual(problemsIn(`${text}\nKite, 6,"Red, new"\nDrum, 7, "Tom" drum`), [blank, '', '']);
+  assert.ok(problemsIn('Title,Price\nMap,4\n "Kite, red",6')[1].startsWith(blank));
+  expectLots(readCsv(text, Infinity, { isLiteral: true }),
+    [lot('Map', 4, { description: '"Old"' })]);
+});
+
+test('a letter and its accent are one character, however the file stores them', () => {
+  const rows = [['Title', 'Price'], ['Cafe\u0301', 4]];
+  expectLots(rows.join('\n'), [lot('Caf\u00e9', 4)]);
+  expectLots(readWorkbook(workbookOf({ Lots: rows }))[0], [lot('Caf\u00e9', 4)]);
+});
+
 test('a misplaced quote names the lines that it spoils, and can be read as a character', () => {
   const open = 'A quotation mark in this line is not closed, or stands in the wrong place.';
   const head = 'Title,Starting bid,Description\n\nMap,4,"Old town\n';
@@ -284,8 +302,6 @@ test('a misplaced quote names the lines that it spoils, and can be read as a cha
   assert.ok(problemsIn(pasted)[0].startsWith(open));
   expectLots(readCsv(pasted, Infinity, { isLiteral: true }),
     [lot('"Night Train" first pressing', 45), lot('Ruler, 12"', 3)]);
-  assert.deepEqual(problemsIn('Start, Title\n5, "Harp"\n6, "Kite, red"'), ['', open]);
-  expectLots('Start, Title\n5, "Harp"', [lot('Harp', 5)]);
 });
 
 test('an unreadable character refuses its line, unless its column is not used', () => {

@@ -169,7 +169,7 @@ test('the door', async (t) => {
     const lines = await download('Download CSV');
     assert.equal(lines.length, 21);
     for (const line of ['Name,Guest of,E-mail address,Paddle,Table,Ticket,Payment,Arrival,Meal',
-      `'${FORMULA},Rita Shah,,105,,Dinner,Paid,Here,Fish`, 'Bob Hale,,,,,,Refunded,,',
+      `"'${FORMULA}",Rita Shah,,105,,Dinner,Paid,Here,Fish`, 'Bob Hale,,,,,,Refunded,,',
       'Priya Nair,Sam Nair,,109,6,Dinner,Paid,Here,Fish', 'Ann Owen,,,77,,Dinner,Not paid,,',
     ]) assert.ok(lines.includes(line), `${line} is not in ${lines.join('\n')}`);
     assert.deepEqual(await download('Download the totals'),

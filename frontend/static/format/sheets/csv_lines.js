@@ -17,8 +17,8 @@ import { FORMULA } from '../csv.js';
  * @typedef {object} Line
  * @property {number} number in the file, from 1
  * @property {(string | number)[]} cells only a workbook has numbers
- * @property {boolean} [hasOpenQuote]
- * @property {number} [lastNumber] of the last line that such a quote has joined to this one
+ * @property {'misplaced' | 'afterBlank'} [quoteError]
+ * @property {number} [lastNumber] of the last line that a quotation mark has joined to this one
  * @property {boolean} [isHidden]
  * @property {boolean} [isEntry] its format has no headings between the entries
  * @property {Record<number, Look>} [looks] by column
@@ -45,9 +45,8 @@ export const SEPARATORS = ['\t', ';', ',', '|'];
 const NO_QUOTE = '\0';
 const FILLED = /[^\s;,|"]/;
 const LAST_COLUMN = 16_384; // of a spreadsheet
-// People type a blank after the separator. Papa Parse then takes the quotes for a part of the cell.
-const QUOTED_AFTER_BLANK = /^ +"([^"]*)" *$/;
-const OPEN_AFTER_BLANK = /^ +"[^"]*$/;
+// After a blank, Papa Parse takes a quotation mark for a part of the cell, and reports no error.
+const QUOTED_AFTER_BLANK = /^ +"[^"]*(?:" *)?$/;
 
 /**
  * @param {string} file
@@ -71,11 +70,9 @@ export function readCsv(file, most = Infinity, dialect = {}) {
       const written = text.slice(from, meta.cursor);
       const first = number + lineEndsIn(written.slice(0, written.search(FILLED)));
       const lastNumber = number + lineEndsIn(written.trimEnd());
-      const hasOpenQuote = errors.some(({ type }) => type === 'Quotes')
-        || (!given.isLiteral && data.some((cell) => OPEN_AFTER_BLANK.test(cell)));
       lines.push({
-        number: first, lastNumber, hasOpenQuote,
-        cells: data.slice(0, LAST_COLUMN).map(plainCell),
+        number: first, lastNumber, cells: data.slice(0, LAST_COLUMN).map(plainCell),
+        quoteError: given.isLiteral ? undefined : quoteErrorOf(data, errors),
       });
       [separator, number, from] = [meta.delimiter, number + lineEndsIn(written), meta.cursor];
       if (lines.length > most) parser.abort();
@@ -84,16 +81,27 @@ export function readCsv(file, most = Infinity, dialect = {}) {
   return { name: '', lines, separator, source: { text: file, dialect: given } };
 }
 
+/**
+ * @param {string[]} cells
+ * @param {{type: string}[]} errors
+ * @returns {Line['quoteError']}
+ */
+function quoteErrorOf(cells, errors) {
+  if (errors.some(({ type }) => type === 'Quotes')) return 'misplaced';
+  return cells.some((cell) => QUOTED_AFTER_BLANK.test(cell)) ? 'afterBlank' : undefined;
+}
+
 /** @param {string} text */
 function lineEndsIn(text) {
   return text.length - text.replaceAll('\n', '').length;
 }
 
 /**
- * Without the blanks around it, and without the apostrophe that guards a formula.
+ * Without the blanks around it, and without the apostrophe that guards a formula. A letter and
+ * its accent become one character, as a keyboard writes them.
  * @param {string} cell
  */
 function plainCell(cell) {
-  const text = cell.replace(QUOTED_AFTER_BLANK, '$1').trim();
+  const text = cell.trim().normalize();
   return text.startsWith("'") && FORMULA.test(text) ? text.slice(1) : text;
 }

@@ -81,5 +81,5 @@ export function shownTime(ms) {
  */
 export function shownText(stored) {
   return stored.replace(/_x([\da-fA-F]{4})_/g, (_, code) => String.fromCharCode(parseInt(code, 16)))
-    .replace(/\r+\n?/g, '\n').trim();
+    .replace(/\r+\n?/g, '\n').trim().normalize();
 }

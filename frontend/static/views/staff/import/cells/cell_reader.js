@@ -181,7 +181,7 @@ export class CellReader {
     this.line = line.number;
     this.isEntry = line.isEntry === true;
     this.filled = filledCells(line).map(String);
-    if (line.hasOpenQuote) this.problems.push(quoteProblemOf(line));
+    if (line.quoteError) this.problems.push(quoteProblemOf(line));
     else this.#checkShape();
     this.#checkValues();
     this.isBroken = this.problems.length > 0;

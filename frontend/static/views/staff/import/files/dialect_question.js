@@ -1,6 +1,6 @@
 // Asks how a CSV file is written, if its separator is in doubt or a quotation mark is misplaced.
 
-import { readCsv, SEPARATORS } from '../../../../format/sheets/csv_lines.js';
+import { SEPARATORS } from '../../../../format/sheets/csv_lines.js';
 import { shortened } from '../../../../format/text.js';
 import { button } from '../../../../parts/controls.js';
 import { element } from '../../../../parts/element.js';
@@ -21,23 +21,23 @@ const NAMES = {
 };
 
 /**
- * The signs that may separate the cells, or none if there is no doubt. There is none if several
- * columns have been recognised. Nobody types a tab into a cell, so tabs leave no doubt either.
+ * The signs that may separate the cells, each with the cells that it makes of one line. There is
+ * no doubt if several columns have been recognised, or if the header with the one known column has
+ * no other sign. Nobody types a tab into a cell, so tabs leave no doubt either.
  * @param {Sheet} sheet
  * @param {Grid} grid
+ * @returns {{separator: string, cells: string[]}[]} empty if there is no doubt
  */
-export function separatorsOf({ separator = '\t', source }, { head, lines, columns }) {
-  const known = columns.filter(({ field }) => field !== null);
-  if (separator === '\t' || source?.dialect.separator || known.length > 1) return [];
-  const top = lines.slice(0, LINES_SEEN);
-  const others = SEPARATORS.filter((sign) => {
-    const has = (/** @type {Grid['lines'][number]} */ { cells }) => cells.join('').includes(sign);
-    const isInHead = head !== null && has(head);
-    const isInMost = 2 * top.filter(has).length > top.length;
-    return sign !== separator && (isInHead ? isInMost || head.cells.length === 1
-      : isInMost && known.length === 0);
-  });
-  return others.length === 0 ? [] : [...others, separator];
+export function separatorsOf({ separator = '\t', source, lines }, { head, columns }) {
+  const known = columns.filter(({ field }) => field !== null).length;
+  if (separator === '\t' || source?.dialect.separator || known > 1) return [];
+  const top = (known === 1 && head !== null ? [head] : lines.slice(0, LINES_SEEN))
+    .map(({ cells }) => cells.join(separator));
+  const others = SEPARATORS.filter(
+    (sign) => sign !== separator && top.some((line) => line.includes(sign)));
+  const sample = top.find((line) => others.some((sign) => line.includes(sign)));
+  return sample === undefined ? []
+    : [...others, separator].map((sign) => ({ separator: sign, cells: sample.split(sign) }));
 }
 
 export class DialectQuestion {
@@ -61,14 +61,11 @@ export class DialectQuestion {
     const answer = (/** @type {Dialect} */ change) => () => (
       this.#onAnswer(text, { ...dialect, ...change }));
     const separators = separatorsOf(sheet, grid);
-    const broken = sheet.lines.find(({ hasOpenQuote }) => hasOpenQuote);
+    const broken = sheet.lines.find(({ quoteError }) => quoteError);
     if (separators.length > 0) {
-      this.#ask(texts.importing.whichSeparator, separators.map((separator) => {
-        const { lines } = readCsv(text, LINES_SEEN, { ...dialect, separator });
-        const [widest] = lines.reverse().sort((a, b) => b.cells.length - a.cells.length);
-        const sample = shortened(widest?.cells.join(' │ ') ?? '', LINE_SHOWN);
-        return sampleButton([sample], NAMES[separator], answer({ separator }));
-      }));
+      this.#ask(texts.importing.whichSeparator, separators.map(({ separator, cells }) => (
+        sampleButton([shortened(cells.join(' │ '), LINE_SHOWN)], NAMES[separator],
+          answer({ separator })))));
     } else if (broken !== undefined) {
       this.#ask(texts.importing.inLine({ line: broken.number, cause: quoteProblemOf(broken) }), [
         button(texts.importing.literalQuotes, answer({ isLiteral: true }), 'button sample-button'),

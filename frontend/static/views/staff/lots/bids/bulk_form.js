@@ -161,7 +161,7 @@ export class BulkForm {
 
 // An amount with a comma must be quoted, otherwise it is read as two cells.
 function readLine(line, identity, notation) {
-  const { number, cells, hasOpenQuote } = line;
+  const { number, cells, quoteError } = line;
   const [written = '', text = '', ...more] = cells;
   const account = identity.readBidder(written);
   const bidder = account ?? written;
@@ -170,7 +170,7 @@ function readLine(line, identity, notation) {
     line: number, bidder, amount, outcome: null, problem: problem ?? null, choices,
     shown: amount === undefined ? text : formatMoney(amount, notation.currency),
   };
-  if (hasOpenQuote) row.problem = quoteProblemOf(line);
+  if (quoteError) row.problem = quoteProblemOf(line);
   else if (bidder.includes(UNREADABLE)) row.problem = texts.importing.unreadable;
   else if (bidder === '') row.problem = texts.selling.noBidder;
   else if (account === null) row.problem = texts.selling.sellerWanted;
