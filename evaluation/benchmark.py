@@ -4,7 +4,8 @@
 Two modes:
 
 * The loop (default): create an auction, bid, close, read the history; 50 times, one request after
-  the other. It shows how long a lone client waits.
+  the other. It shows how long a lone client waits. The lines `Latency avg` and `Throughput` count
+  whole iterations of these four requests.
 * Load (`--duration` or any other load option): many connections bid for some seconds. It shows how
   many bids a second the platform accepts and how latency is distributed, and afterwards reads every
   auction back to see that each accepted bid is there exactly once.
@@ -78,7 +79,7 @@ class Loop:
             "loop", self._client.target.url, time.time(), 0.0,
             {"iterations": iterations, "connections": 1, "lean": self._lean}, self._outcomes,
             "every valid answer: create, bid, close and history of each iteration, one after the "
-            "other on one connection", error_kinds=self._errors)
+            "other on one connection", self._iterations_s, error_kinds=self._errors)
         try:
             for number in range(iterations):
                 try:
@@ -93,10 +94,9 @@ class Loop:
             report.interrupted = True
         report.window_s = time.perf_counter() - self._began
         if complete := len(self._iterations_s):
-            report.facts["Iteration avg"] = (
-                f"{sum(self._iterations_s) / complete * 1e3:.2f} ms, "
-                f"{complete / report.window_s:.2f} iterations/s "
-                f"({complete} of {iterations} complete)")
+            report.facts["Iterations"] = (
+                f"{complete} of {iterations} complete, "
+                f"{sum(self._iterations_s) / complete * 1e3:.2f} ms on average")
             if self._check:
                 self._check_history(report)
         report.client = {"retries": self._client.retries,

@@ -111,7 +111,7 @@ def percentile_curve(samples: Samples) -> list[dict]:
 @dataclass
 class Report:
     """What was measured. `outcomes` maps a series to its samples, in the order to be shown; all but
-    "errors" are valid answers, and `Latency avg` and `Throughput` count those."""
+    "errors" are valid answers."""
 
     mode: str  # "loop" or "load"
     url: str
@@ -119,7 +119,8 @@ class Report:
     window_s: float
     settings: dict[str, object]
     outcomes: dict[str, Samples]
-    counted: str  # what the two result lines count, in words
+    counted: str  # what the valid answers are, in words
+    iterations_s: list[float] = field(default_factory=list)  # of the loop's complete iterations
     facts: dict[str, str] = field(default_factory=dict)  # further result lines
     error_kinds: Counter = field(default_factory=Counter)
     warmup_errors: Counter = field(default_factory=Counter)
@@ -171,6 +172,22 @@ def problem_lines(report: Report) -> list[str]:
                                  ("Errors in the warm-up", report.warmup_errors)) if kinds]
 
 
+def result_lines(report: Report, total: dict) -> list[str]:
+    """The two lines that scripts look for, as the Python platform's benchmark prints them. An
+    operation is a whole iteration of the loop, or one bid of a load. `total` summarizes all valid
+    answers."""
+    if report.mode == "loop" and report.iterations_s:
+        latency_s = sum(report.iterations_s) / len(report.iterations_s)
+        per_second = 1 / latency_s
+        counted = "every complete iteration: create, bid, close and history"
+    elif report.mode == "load" and total["count"]:
+        latency_s, per_second, counted = total["avg_ms"] / 1e3, total["per_second"], report.counted
+    else:
+        return ["No operation was completed."]
+    return [f"Latency avg: {latency_s:.4f}s", f"Throughput: {per_second:.2f} ops/s",
+            f"  ({counted})"]
+
+
 def text_report(report: Report) -> str:
     lines = [f"Gavel benchmark of {report.url}: {report.mode} mode, "
              f"{report.window_s:.2f} s measured"]
@@ -181,13 +198,7 @@ def text_report(report: Report) -> str:
     for series, summary in rows.items():
         cells = "".join(f"{cell(name, summary[name]):>11}" for name in COLUMNS)
         lines.append(f"{series:<12}{cells}")
-    total = rows["all valid"]
-    if total["count"]:  # the two lines that scripts look for
-        lines += ["", f"Latency avg: {total['avg_ms']:.2f} ms",
-                  f"Throughput: {total['per_second']:.2f} requests/s"]
-    else:
-        lines += ["", "Nothing was measured."]
-    lines.append(f"  ({report.counted})")
+    lines += ["", *result_lines(report, rows["all valid"])]
     lines += [f"{label}: {value}" for label, value in report.facts.items()]
     lines += problem_lines(report)
     if report.verification is not None:

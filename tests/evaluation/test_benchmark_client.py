@@ -160,9 +160,21 @@ class LoopMode(unittest.TestCase):
         with FakeGavel() as server:
             status, out, err = run(BASE_URL=server.url)
         self.assertEqual((status, err, len(server.auctions)), (0, "", 50))
-        self.assertRegex(out, r"(?m)^Latency avg: \d+\.\d\d ms$")
-        self.assertRegex(out, r"(?m)^Throughput: \d+\.\d\d requests/s$")
+        self.assertRegex(out, r"(?m)^Latency avg: \d+\.\d{4}s$")
+        self.assertRegex(out, r"(?m)^Throughput: \d+\.\d\d ops/s$")
         self.assertIn("150 of 150 events of this run are there exactly once", out)
+
+    def test_the_two_result_lines_count_whole_iterations(self):
+        with FakeGavel() as server:
+            _, out, text = run(server.url, "--iterations", "5", "--json")
+        requests = json.loads(out)["all_valid"]
+        lines = re.search(r"(?m)^Latency avg: (.*)s\nThroughput: (.*) ops/s$", text)
+        self.assertIsNotNone(lines, text)
+        latency_s, per_second = map(float, lines.groups())
+        self.assertEqual(requests["count"], 20)
+        # Both figures are rounded, and an iteration lasts at least as long as its four requests.
+        self.assertGreater(latency_s, 4 * requests["avg_ms"] / 1000 - 0.0001)
+        self.assertAlmostEqual(1 / per_second, latency_s, delta=0.0001 + 0.005 / per_second ** 2)
 
     def test_correct_answers_pass_in_every_framing(self):
         for fault in ("sends chunks", "closes connections", "loses answers"):
