@@ -230,12 +230,14 @@ class Links(unittest.TestCase):
         names = [path.name for path in (ROOT / "docs").rglob("*.md")]
         self.assertCountEqual(names, set(names))
 
-    def test_the_code_in_the_readme_is_that_of_the_bidding_service(self) -> None:
-        [code] = [block["text"] for block in BLOCK.finditer((ROOT / "README.md").read_text())
-                  if block["language"] == "cpp"]
-        source = (ROOT / "services/bidding/bidding_service.cpp").read_text()
-        for part in code.split("\n\n"):
-            self.assertIn(" ".join(part.split()), " ".join(source.split()))
+    def test_the_route_in_the_readme_is_that_of_the_gateway_and_its_description(self) -> None:
+        blocks = list(BLOCK.finditer((ROOT / "README.md").read_text()))
+        for language, path in (("cpp", "services/gateway/lots/auctions_api.cpp"),
+                               ("json", "services/contract/api/auctions.json")):
+            [code] = [block["text"] for block in blocks if block["language"] == language]
+            source = (ROOT / path).read_text()
+            for part in code.split("\n\n"):
+                self.assertIn(" ".join(part.split()), " ".join(source.split()))
 
 
 class Help(unittest.TestCase):
