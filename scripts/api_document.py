@@ -2,8 +2,7 @@
 """Joins the parts in services/contract/api into the OpenAPI document.
 
     scripts/api_document.py          prints the document
-    scripts/api_document.py FOLDER   writes openapi.json, and operations.cpp with the names that
-                                     each operation knows (services/contract/api/operation.h)
+    scripts/api_document.py FOLDER   writes openapi.json
 """
 
 from __future__ import annotations
@@ -69,9 +68,26 @@ def takes_key(method: str, operation: Object) -> bool:
     return method != "GET" and "x-ignores-idempotency-key" not in operation
 
 
+def values_in(parent: Object, name: str) -> list[Value]:
+    """The entries of a list. Any other value counts as a list of one."""
+    value = parent.get(name, [])
+    return value if isinstance(value, list) else [value]
+
+
+def or_null(schema: Object) -> Object:
+    notes = {name: schema[name] for name in schema if name == "description"}
+    rules = {name: schema[name] for name in schema if name not in ("description", "default")}
+    if "type" not in schema:
+        return {"anyOf": [rules, {"type": "null"}], **notes}
+    types = [one for one in values_in(schema, "type") if one != "null"]
+    return {**rules, "type": [*types, "null"], **notes}
+
+
 def inherit_properties(schemas: Object) -> None:
-    """Expands `"x-properties-of": {"schema": NAME, "except": [...]}`. A schema's own properties
-    replace inherited ones. `allOf` cannot express this, and does not work for closed objects."""
+    """Expands `"x-properties-of": {"schema": NAME}`, which `allOf` cannot express for closed
+    objects. The list `only` or `except` selects properties. With `nullable-except`, all but the
+    listed ones can also be null. A schema's own property replaces the inherited one, unless it has
+    only a description."""
     for name in schemas:
         schema = object_in(schemas, name)
         source = schema.pop("x-properties-of", None)
@@ -80,10 +96,31 @@ def inherit_properties(schemas: Object) -> None:
         inherited = object_in(object_in(schemas, str(source["schema"])), "properties")
         if not inherited:
             sys.exit(f"{PARTS}: {name} inherits from a schema without properties")
-        left_out = source.get("except")
-        kept = {member: value for member, value in inherited.items()
-                if not (isinstance(left_out, list) and member in left_out)}
-        schema["properties"] = {**kept, **object_in(schema, "properties")}
+        kept = {member: object_in(inherited, member) for member in inherited
+                if member in (values_in(source, "only") or inherited)
+                and member not in values_in(source, "except")}
+        for member in kept:
+            if "nullable-except" in source and member not in values_in(source, "nullable-except"):
+                kept[member] = or_null(kept[member])
+        properties = object_in(schema, "properties")
+        for member in properties:
+            own = object_in(properties, member)
+            kept[member] = {**kept.get(member, {}), **own} if set(own) == {"description"} else own
+        schema["properties"] = dict(kept)
+
+
+def explain_byte_limits(part: Value) -> None:
+    """JSON Schema counts only characters. So each `x-max-bytes` gets the `maxLength` that follows
+    from it, and a sentence for the reader of the API reference."""
+    if isinstance(part, list):
+        for entry in part:
+            explain_byte_limits(entry)
+    elif isinstance(part, dict):
+        explain_byte_limits(list(part.values()))
+        if most := part.get("x-max-bytes"):
+            part["maxLength"] = most
+            sentence = f"At most {most:,} bytes of UTF-8."
+            part["description"] = f"{part.get('description', '')} {sentence}".lstrip()
 
 
 def implied_refusals(method: str, path: str, operation: Object) -> list[int]:
@@ -126,6 +163,8 @@ def joined() -> Object:
         except json.JSONDecodeError as error:
             sys.exit(f"{file}: {error}")
     inherit_properties(object_in(object_in(document, "components"), "schemas"))
+    document = json.loads(json.dumps(document))  # inherited properties become copies
+    explain_byte_limits(document)
     for method, _, operation in operations(document):
         if takes_key(method, operation):
             key: Value = {"$ref": "#/components/parameters/Idempotency"}
@@ -134,101 +173,32 @@ def joined() -> Object:
     return document
 
 
-class Names:
-    """Writes the C++ constants of the operations."""
+def resolved(document: Object, part: Object) -> Object:
+    """The target of the part's `$ref`, with the part's other members."""
+    reference = part.get("$ref")
+    if not isinstance(reference, str):
+        return part
+    target = document
+    for name in reference.removeprefix("#/").split("/"):
+        if name not in target:
+            sys.exit(f"{PARTS}: no part defines {reference}")
+        target = object_in(target, name)
+    return {**resolved(document, target), **{name: part[name] for name in part if name != "$ref"}}
 
-    def __init__(self, document: Object) -> None:
-        self._document = document
-        self._constants: dict[str, str] = {}  # the name of each definition, in the order of use
 
-    def source(self) -> str:
-        rows = [self._operation(*one) for one in operations(self._document)]
-        return "\n".join([
-            "// Generated by scripts/api_document.py.",
-            '#include "services/contract/api/operation.h"',
-            "namespace gavel::api {",
-            *(text.replace("@", name) for text, name in self._constants.items()),
-            "constexpr Operation all[] = {", *rows, "};",
-            "std::span<const Operation> operations() { return all; }",
-            "}", ""])
-
-    def _resolved(self, part: Object) -> Object:
-        reference = part.get("$ref")
-        if not isinstance(reference, str):
-            return part
-        target = self._document
-        for name in reference.removeprefix("#/").split("/"):
-            if name not in target:
-                sys.exit(f"{PARTS}: no part defines {reference}")
-            target = object_in(target, name)
-        return self._resolved(target)
-
-    def _constant(self, definition: str) -> str:
-        return self._constants.setdefault(definition, f"names_{len(self._constants)}")
-
-    def _array(self, of_type: str, entries: list[str]) -> str:
-        if not entries:
-            return "{}"
-        return self._constant(f"constexpr {of_type} @[] = {{{', '.join(entries)}}};")
-
-    def _object_forms(self, schema: Object) -> Iterator[Object]:
-        """The schemas of the objects that a value can be, or that it can have as list entries."""
-        schema = self._resolved(schema)
-        kind = schema.get("type")
-        if "properties" in schema or "object" in (kind if isinstance(kind, list) else [kind]):
-            yield schema
-        for keyword in ("allOf", "anyOf", "oneOf"):
-            for variant in objects_in(schema, keyword):
-                yield from self._object_forms(variant)
-        if "items" in schema:
-            yield from self._object_forms(object_in(schema, "items"))
-
-    def _object(self, schemas: list[Object]) -> str:
-        forms = [form for schema in schemas for form in self._object_forms(schema)]
-        takes_any_name = any(
-            form.get("additionalProperties", "properties" not in form) is not False
-            for form in forms)
-        if not forms or takes_any_name:
-            return "nullptr"
-        members: dict[str, list[Object]] = {}
-        for form in forms:
-            properties = object_in(form, "properties")
-            for name in properties:
-                members.setdefault(name, []).append(object_in(properties, name))
-        names = self._array("std::string_view", [json.dumps(name) for name in members])
-        objects = self._array("const ObjectNames*", [self._object(one) for one in members.values()])
-        return "&" + self._constant(f"constexpr ObjectNames @{{{names}, {objects}}};")
-
-    def _body(self, method: str, operation: Object) -> str:
-        if method == "GET":
-            return "nullptr"
-        content = object_in(self._resolved(object_in(operation, "requestBody")), "content")
-        schema = object_in(object_in(content, "application/json"), "schema")
-        return self._object([schema if content else {"properties": {}}])
-
-    def _operation(self, method: str, path: str, operation: Object) -> str:
-        of_path = object_in(object_in(self._document, "paths"), path)
-        parameters = [self._resolved(one) for owner in (of_path, operation)
-                      for one in objects_in(owner, "parameters")]
-        query = [json.dumps(one["name"]) for one in parameters if one["in"] == "query"]
-        flags = ("x-foreign-request" in operation, "x-ignores-unknown-fields" in operation,
-                 takes_key(method, operation))
-        return "{" + ", ".join([
-            json.dumps(method), json.dumps(path.replace("{", "<").replace("}", ">")),
-            self._array("std::string_view", query), self._body(method, operation),
-            *(json.dumps(flag) for flag in flags)]) + "},"
+def parameters_in(document: Object, path: str, operation: Object, place: str) -> list[Object]:
+    """The parameters of an operation and of its path that are in `place`, such as "query"."""
+    of_path = object_in(object_in(document, "paths"), path)
+    return [one for owner in (of_path, operation) for part in objects_in(owner, "parameters")
+            if (one := resolved(document, part))["in"] == place]
 
 
 def main() -> None:
-    document = joined()
-    text = json.dumps(document, separators=(",", ":")) + "\n"
+    text = json.dumps(joined(), separators=(",", ":")) + "\n"
     if len(sys.argv) == 1:
         sys.stdout.write(text)
-        return
-    folder = Path(sys.argv[1])
-    source = Names(document).source()
-    (folder / "openapi.json").write_text(text, encoding="utf-8")
-    (folder / "operations.cpp").write_text(source, encoding="utf-8")
+    else:
+        (Path(sys.argv[1]) / "openapi.json").write_text(text, encoding="utf-8")
 
 
 if __name__ == "__main__":

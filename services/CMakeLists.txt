@@ -1,20 +1,22 @@
 gavel_embed(gavel_mail_texts gavel::mail_files ${CMAKE_CURRENT_SOURCE_DIR}/contract/texts *.json)
-# The OpenAPI document, and the names of its operations, are generated from the parts in contract/api.
+# The OpenAPI document, and the schemas of its requests, are generated from the parts in contract/api.
 block()
   set(generator ${PROJECT_SOURCE_DIR}/scripts/api_document.py)
+  set(of_requests ${PROJECT_SOURCE_DIR}/scripts/api_requests.py)
   set(folder ${CMAKE_CURRENT_BINARY_DIR})
   file(GLOB parts CONFIGURE_DEPENDS contract/api/*.json)
-  add_custom_command(OUTPUT ${folder}/openapi.json ${folder}/operations.cpp DEPENDS ${generator} ${parts}
+  add_custom_command(OUTPUT ${folder}/openapi.json DEPENDS ${generator} ${parts}
     COMMAND ${Python3_EXECUTABLE} ${generator} ${folder} COMMENT "Joining the OpenAPI document" VERBATIM)
+  add_custom_command(OUTPUT ${folder}/operations.cpp DEPENDS ${generator} ${of_requests} ${parts}
+    COMMAND ${Python3_EXECUTABLE} -B ${of_requests} ${folder} COMMENT "Translating the schemas of requests" VERBATIM)
   gavel_write_embedding(${folder}/gavel_api_document.cpp gavel::api ${folder} openapi.json)
   set_source_files_properties(${folder}/gavel_api_document.cpp PROPERTIES
     OBJECT_DEPENDS ${folder}/openapi.json)
   gavel_embedding_library(gavel_api_document ${folder}/gavel_api_document.cpp)
   target_sources(gavel_api_document PRIVATE ${folder}/operations.cpp)
 endblock()
-gavel_library(gavel_api NORMAL FOLDER contract/api LINKS gavel_http_client gavel_api_document)
-gavel_library(gavel_contract NORMAL FOLDER contract
-  LINKS gavel_api gavel_http_client gavel_storage gavel_texts gavel_mail_texts PkgConfig::utf8proc
+gavel_library(gavel_contract NORMAL FOLDER contract contract/api
+  LINKS gavel_api_document gavel_http_client gavel_storage gavel_texts gavel_mail_texts PkgConfig::utf8proc
         gavel_formats)
 
 gavel_library(gavel_auction_rules NORMAL FOLDER auction/rules auction/rules/live LINKS gavel_base)

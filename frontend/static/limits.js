@@ -1,5 +1,9 @@
 // All limits and times of the dashboard. Those of a lot's texts are in state/lot_fields.js.
 
+import { EXTENSION_MAX_SECONDS, SOFT_CLOSE_MAX_SECONDS } from './request_limits.js';
+
+export * from './request_limits.js';
+
 // ---- Requests --------------------------------------------------------------------
 export const REQUEST_TIMEOUT_MS = 10_000;
 // How often a request is sent at most: after lost connections, and while the server is unavailable.
@@ -18,7 +22,6 @@ export const SLOW_LOAD_MS = 700;
 export const SALES_DELAY_MS = 250;
 export const SEARCH_DELAY_MS = 200;
 export const SEARCH_RESULTS = 200;
-export const SEARCH_BYTES = 200;
 
 // ---- Accounts --------------------------------------------------------------------
 export const ACCOUNT_DELAY_MS = 250;
@@ -27,8 +30,6 @@ export const NAMES_A_REQUEST = 100;
 export const NAMES_DELAY_MS = 50;
 export const NAMES_RETRY_MS = 5_000;
 export const ROOM_NAMES_KEPT_MS = 5_000; // then a name on the projector is read again
-export const PEOPLE_A_REQUEST = 1_000;
-export const PADDLE_BYTES = 20;
 export const APPROVAL_POLL_MS = 5_000;
 export const WAITING_POLL_MS = 15_000;
 export const WAITING_SHOWN = 10;
@@ -36,9 +37,6 @@ export const WANTED_LOT_MS = 1_800_000;
 export const PEOPLE_SHOWN = 500;
 export const PEOPLE_UPDATE_MS = 5_000;
 export const PADDLES_KEPT_MS = 60_000; // then a shown paddle is read again
-export const GUESTS_A_REQUEST = 1_000;
-export const CONTACTS_A_REQUEST = 50;
-export const PARTY_SIZE = 100;
 // The form proposes this length for an event. Without an end, tickets are offered for a day.
 export const USUAL_EVENT_SECONDS = 5 * 3_600;
 export const LONGEST_EVENT_SECONDS = 24 * 3_600;
@@ -47,15 +45,11 @@ export const GUESTS_SHOWN = 200;
 export const GUEST_HINT_DELAY_MS = 120; // a fast typist's paddle takes one request
 export const DOOR_MATCHES_SHOWN = 10;
 export const DOOR_ARRIVALS_SHOWN = 8;
-export const DOOR_SEARCH_LENGTH = 200;
 export const DOOR_POLL_MS = 2_000;
 export const DOOR_KEPT_MS = 12 * 3_600_000; // a browser stays at the door where it last worked
 export const GUEST_KEPT_MS = 3_000;
 export const COPY_BIDDERS_SHOWN = 50;
-export const TABLE_BYTES = 40;
 export const LEAST_PROPOSED_LIMIT = 100;
-export const CARDS_AT_ONCE = 500;
-export const GUESTS_OF_POSTER = 10_000;
 export const POSTER_SECONDS = [12 * 3_600, 24 * 3_600, 7 * 24 * 3_600];
 export const AUDIT_ROWS = 50;
 export const AUDIT_ROWS_SEARCHED = 5_000;
@@ -91,7 +85,6 @@ export const STREAM_REFUSED_MS = 300;
 // A guest's page names its lots (connection/screen_focus.js) if the sale has this many. A smaller
 // sale fits into one snapshot.
 export const FOCUS_FROM_LOTS = 61;
-export const NAMED_LOTS = 200;
 export const FOCUS_EVERY_MS = 250;
 // With more lots that the page no longer needs, it opens another stream.
 export const FOCUS_SPARE_LOTS = 20;
@@ -175,15 +168,9 @@ export const FAR_ABOVE = 10;
 export const BIDS_RELOAD_MS = 500;
 
 // ---- Selling: the server's limits ------------------------------------------------
-export const BIDDER_BYTES = 255;
-export const AMOUNT_MAX = 100_000_000_000;
 export const AMOUNT_DECIMALS = 4;
-export const DURATION_MAX_SECONDS = 3_155_760_000;
-export const SOFT_CLOSE_MAX_MINUTES = 1_440;
-export const SOFT_CLOSE_MAX_TIMES = 10_000;
-export const IMAGES_A_LOT = 8;
+export const SOFT_CLOSE_MAX_MINUTES = SOFT_CLOSE_MAX_SECONDS / 60;
 export const IMAGE_BYTES = 1024 * 1024;
-export const BULK_BIDS_A_REQUEST = 1_000;
 export const BULK_LINES = 10_000;
 export const BULK_FILE_BYTES = 2 * 1024 * 1024;
 
@@ -202,7 +189,6 @@ export const WORKBOOK_CELLS = 5_000_000;
 // The choices that one question of the preview lists, and the answers that the browser keeps.
 export const IMPORT_TICKS = 300;
 export const IMPORT_ROWS_SHOWN = 200;
-export const LOTS_A_REQUEST = 200;
 export const LOTS_REQUEST_BYTES = 512 * 1024;
 // The server limits the lots of a sale, and the open lots of a seller without the operator role.
 export const SALE_LOTS = 20_000;
@@ -212,15 +198,12 @@ export const SLOW_DOWN_MS = 1_000;
 export const SLOW_DOWN_TIMES = 5;
 
 // ---- Invoices --------------------------------------------------------------------
-export const ADDRESS_BYTES = 500;
-export const INVOICE_TEXT_BYTES = 200;
 export const INVOICES_POLL_MS = 5_000;
 export const OPEN_WORK_POLL_MS = 5_000;
 export const GUEST_COUNTS_POLL_MS = 10_000;
 export const OVERVIEW_BIDS_SHOWN = 4;
 export const PAYMENTS_SHOWN = 100; // at first, and with each press on "Show more payments"
 export const BUYERS_SHOWN = 50;
-export const FEE_TIERS = 20;
 
 export const PROOF_FILE_BYTES = 64 * 1024 * 1024;
 export const RECEIPT_FILE_BYTES = 4 * 1024 * 1024;
@@ -229,7 +212,6 @@ export const RECEIPT_FILE_BYTES = 4 * 1024 * 1024;
 export const HISTORY_ROWS = 50;
 export const HISTORY_WINDOW = 500;
 export const HISTORY_WINDOWS_A_SEARCH = 20;
-export const HISTORY_EXPORT_PAGE = 10_000;
 export const HISTORY_EXPORT_MAX = 1_000_000;
 
 // ---- The screen in the room ------------------------------------------------------
@@ -254,22 +236,14 @@ export const LIVE_WAITING_MS = 20_000;
 export const LIVE_NOTICE_LOTS = 3;
 export const LIVE_COMING_SHOWN = 5;
 export const LIVE_ACTS_SHOWN = 6;
-export const LOT_UNITS = 1_000;
-export const VIDEO_URL_BYTES = 2_000;
 
 // ---- Appeals and fixed prices ----------------------------------------------------
 export const ITEMS_POLL_MS = 3_000;
-export const ITEM_NAME_BYTES = 180;
-export const ITEM_DESCRIPTION_BYTES = 4_000;
-export const ITEM_LEVELS = 20;
-export const LEVEL_TEXT_BYTES = 200;
-export const ITEM_UNITS = 1_000_000;
 export const ORDERS_AHEAD = 500;
 // The server remembers an idempotency key for a day, so an older entry might count twice.
 export const ORDER_REPEAT_MS = 23 * 3_600_000;
 export const ORDER_RETRY_MS = 2_000;
 export const ORDERS_SHOWN = 100;
-export const RECEIPT_TEXT_BYTES = 2_000;
 export const SCREEN_APPEAL_MS = 120_000;
 
 // ---- Operators -------------------------------------------------------------------
@@ -289,8 +263,7 @@ export const OFF_SITE_PASSWORD_LEAST = 16;
 export const RESTORE_POLL_MS = 3_000;
 export const LISTING_POLL_MS = 500; // while an operator waits for a listing of the repository
 export const PROBLEM_POLL_MS = 15_000; // for the line that shows a problem to the staff
-export const RESTORE_MAX_MINUTES = 43_200;
-export const DOCUMENT_NUMBER_MAX = 999_999_999_999;
+export const RESTORE_MAX_MINUTES = EXTENSION_MAX_SECONDS / 60;
 // For paths and lists that the server does not have.
 export const ABSENT_POLL_MS = 30_000;
 // Longer than the gateway waits for each node (1 s).
@@ -299,19 +272,11 @@ export const CLUSTER_NODES_SHOWN = 50;
 export const TRANSACTIONS_SHOWN = 50;
 export const STATUS_ROWS_SHOWN = 5;
 export const NOTICES_LISTED = 50;
-export const HOUSE_NAME_BYTES = 200;
-export const HOUSE_TEXT_BYTES = 8_000;
-export const PRIVACY_NOTICE_BYTES = 50_000;
-export const CODES_A_REQUEST = 100;
-export const MARKS_A_REQUEST = 1_000;
 export const LABELS_AT_ONCE = 1_000;
 export const BID_SHEET_LINES = 20;
 
 // ---- Sales, for the staff --------------------------------------------------------
-export const SALE_NAME_BYTES = 200;
-export const SALE_TERMS_BYTES = 20_000;
 export const SALE_NAME_SHOWN = 80;
-export const SALE_INTERVAL_MAX_SECONDS = 3_600;
 // How long the server knows an idempotency key.
 export const KEYS_VALID_SECONDS = 86_400;
 // How long a sign-in slip works after its sale, and the most that it can work in all.
@@ -332,21 +297,7 @@ export const UNDO_SECONDS = 60;
 // For lots that end together; also in screen.css.
 export const SCREEN_COLUMNS = 3;
 
-// The organiser's forms for tickets.
-export const TICKET_SEATS = 100;
-export const SALE_SEATS = 100_000;
-export const SEAT_QUESTION_BYTES = 200;
-export const SEAT_CHOICES = 20;
-export const SEAT_CHOICE_BYTES = 100;
-export const GUEST_MAIL_SUBJECT_BYTES = 200;
-export const GUEST_MAIL_TEXT_BYTES = 5_000;
-
 // A sale's public page.
-export const DESCRIPTION_BYTES = 10_000;
-export const PLACE_BYTES = 300;
-export const SPONSORS = 60;
-export const SPONSOR_NAME_BYTES = 200;
-export const SPONSOR_URL_BYTES = 1_000;
 export const EVENT_LOTS_SHOWN = 8;
 export const EVENT_POLL_MS = 60_000;
 // "My lots" shows so many of each kind, and as many more after each press.
@@ -358,13 +309,7 @@ export const PADDLES_AT_ONCE = 1_000;
 
 // Saved cards.
 export const HELD_UNITS = 10; // of an order that is paid at once
-export const PURCHASE_LINES = 10;
 export const UNAPPROVED_SEATS = 10; // free, held or unpaid, unless they are one unit
-export const SEAT_NAME_BYTES = 100;
-export const SEAT_ANSWER_BYTES = 200;
-export const SIGN_IN_PAGE_BYTES = 500; // of the address to which a mailed link leads
-export const CHARGES_AT_ONCE = 1_000; // in a request
-export const REMINDERS_AT_ONCE = 1_000;
 export const CHARGES_SHOWN = 300;
 export const CARD_CHECKS = 20; // after a return from the provider, while the result is unknown
 export const CARD_CHECK_PAUSE_MS = 2_000;

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "services/contract/api/request_check.h"
+#include "services/contract/names.h"
+
 namespace gavel {
 
 HTTPError Field::refusal(const std::string& message) const {
@@ -25,6 +28,10 @@ const std::string& Field::text(std::size_t max_bytes) const {
     throw refusal(name + " is longer than " + std::to_string(max_bytes) + " bytes");
 }
 
+std::string Field::line() const {
+    return normalize_input(text());
+}
+
 std::string Field::person() const {
     if (value.is_string()) return text(limits::max_bidder_bytes);
     if (auto account = person_in_json(value)) return *std::move(account);
@@ -34,6 +41,12 @@ std::string Field::person() const {
 AccountNumber Field::account() const {
     if (const auto number = account_in_json(value)) return *number;
     throw refusal(name + " must be the number of an account");
+}
+
+std::uint64_t Field::id() const {
+    if (value.is_number_unsigned()) return value.get<std::uint64_t>();
+    if (const auto number = parse_id(text())) return *number;
+    throw refusal(name + " must be an id");
 }
 
 Money Field::money() const {
@@ -47,6 +60,16 @@ std::int64_t Field::whole_number() const {
         return number > most ? static_cast<std::int64_t>(most) : static_cast<std::int64_t>(number);
     }
     return value.get<std::int64_t>();
+}
+
+std::vector<Field> Field::entries(const std::string& entry_name) const {
+    if (!value.is_array()) throw refusal(name + " must be a list");
+    std::vector<Field> all;
+    all.reserve(value.size());
+    for (std::size_t i = 0; i < value.size(); ++i) {
+        all.push_back(entry(i, entry_name.empty() ? entry_path(path, i) : entry_name));
+    }
+    return all;
 }
 
 const nlohmann::json& Field::list(std::size_t least, std::size_t most_entries,
@@ -77,6 +100,11 @@ Field Fields::at(const char* name) const {
     const auto field = find(name);
     if (!field) throw refusal(name, name + suffix_ + " is required");
     return *field;
+}
+
+bool Fields::is_set(const char* name) const {
+    const auto field = find(name);
+    return field && field->flag();
 }
 
 HTTPError Fields::refusal(std::string_view name, const std::string& message) const {

@@ -8,15 +8,16 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
-#include "services/contract/api/unknown_names.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 
 // Typed access to the members of a request, for every service. All errors are HTTPError 400, and
-// name the field.
+// name the field. A request of the API has passed its schema (api/README.md), so its reader checks
+// no type or limit of a single field.
 namespace gavel {
 
 // A field that is present and not null.
@@ -32,6 +33,8 @@ struct Field {
 
     bool flag() const;
     const std::string& text(std::size_t max_bytes = std::string::npos) const;
+    // Line breaks and repeated blanks become one blank. The result may be empty. For `x-line`.
+    std::string line() const;
     // Looks the text up with `find`. Throws with the message `error` if it is unknown.
     template <class Value>
     Value named(std::optional<Value> (*find)(std::string_view), const char* error) const {
@@ -41,8 +44,12 @@ struct Field {
     // A free name, or an account as "#5".
     std::string person() const;
     AccountNumber account() const;
+    // Decimal digits, as a text or as a number.
+    std::uint64_t id() const;
     Money money() const;
     std::int64_t whole_number() const;
+    // The entries of a list. In error texts each has this name, by default its path.
+    std::vector<Field> entries(const std::string& entry_name = "") const;
     // A list of `least` to `most_entries` entries. Throws with the message `error` for anything
     // else.
     const nlohmann::json& list(std::size_t least, std::size_t most_entries,
@@ -77,6 +84,8 @@ class Fields {
 
     std::optional<Field> find(const char* name) const;
     Field at(const char* name) const;
+    // True if the flag is present and true.
+    bool is_set(const char* name) const;
 
     // The error about a member, which may be absent.
     HTTPError refusal(std::string_view name, const std::string& message) const;

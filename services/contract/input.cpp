@@ -286,10 +286,6 @@ AuctionListQuery AuctionListQuery::read(const JSONRequest& request) {
     const auto status = request.query("status");
     const auto read_search = [&request](const std::string& name) -> std::optional<std::string> {
         const std::string text = request.query(name).value_or("");
-        if (text.size() > limits::max_search_bytes) {
-            throw invalid_field(name, name + " is longer than " +
-                                          std::to_string(limits::max_search_bytes) + " bytes");
-        }
         return text.empty() ? std::nullopt : std::optional(normalize_name(text));
     };
     query.sale_id = read_sale_query(request);

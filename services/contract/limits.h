@@ -1,12 +1,14 @@
 #pragma once
 
 // The limits of the services, in addition to common/limits.h. Each comment says what happens at the
-// limit; a number is the status of the response. The last word of a name is the unit.
+// limit; a number is the status of the response. The last word of a name is the unit. The limits of
+// single fields and query parameters are in the API's description (api/README.md).
 
 #include <cstddef>
 #include <cstdint>
 
 #include "common/limits.h"
+#include "services/contract/request_limits.h"
 
 namespace gavel::limits {
 
@@ -26,20 +28,8 @@ inline constexpr std::int64_t activity_start_ms = 1'000;
 inline constexpr std::int64_t activity_sample_ms = 10'000;
 inline constexpr std::size_t activity_samples = 90;
 
-// ---- QR codes of links to the dashboard -----------------------------------------------------
-inline constexpr std::size_t max_codes = 100;            // in a request; more: 400
-inline constexpr std::size_t max_code_path_bytes = 200;  // a longer path: 400
-
 // ---- Fields of requests ---------------------------------------------------------------------
-inline constexpr std::size_t max_name_bytes = 1'000;                 // a longer name: 400
-inline constexpr std::size_t max_bidder_bytes = 255;                 // a longer bidder: 400
-inline constexpr std::size_t max_description_bytes = 10'000;         // a longer description: 400
-inline constexpr std::size_t max_category_bytes = 60;                // a longer category: 400
-inline constexpr std::size_t max_donor_bytes = 200;                  // a longer donor: 400
-inline constexpr std::size_t max_images = 8;                         // more images of a lot: 400
-inline constexpr std::size_t max_bulk_auctions = 200;                // more lots in a request: 400
-inline constexpr std::size_t max_bulk_bids = 1'000;                  // more bids in a request: 400
-inline constexpr std::int64_t max_duration_seconds = 3'155'760'000;  // above 100 years: 400
+static_assert(max_amount * 10'000 == max_money_units);
 // The limit of a line, such as a name or a paddle, applies to its normalised form. A line that is
 // longer than this before it is normalised: 400.
 inline constexpr std::size_t max_raw_line_bytes = 4 * 1024;
@@ -49,9 +39,6 @@ inline constexpr std::size_t cached_spellings = 100'000;  // then spelling_hash(
 // has the header Gavel-Truncated.
 inline constexpr std::size_t max_bulk_response_bytes = 64 * 1024 * 1024;
 
-inline constexpr std::int64_t max_extension_seconds =
-    30 * 24 * 3'600;  // of all auctions; more: 400
-
 // ---- Edits of an auction --------------------------------------------------------------------
 inline constexpr std::size_t max_edits = 100;  // of one auction; a further one: 409
 // After an edit, bids are refused for this time with 409: they may have been sent before the bidder
@@ -59,59 +46,34 @@ inline constexpr std::size_t max_edits = 100;  // of one auction; a further one:
 inline constexpr std::int64_t bid_pause_after_edit_us = 5'000'000;
 
 // ---- Sales and corrections ------------------------------------------------------------------
-inline constexpr std::size_t max_sales = 10'000;      // a further one: 409
-inline constexpr std::size_t max_sale_lots = 20'000;  // of one sale; a further one: 409
+inline constexpr std::size_t max_defaults_bytes = 20'000;  // of a sale, as JSON; more: 400
+inline constexpr std::size_t max_sales = 10'000;           // a further one: 409
+inline constexpr std::size_t max_sale_lots = 20'000;       // of one sale; a further one: 409
 // Changes of a preview's order that follow each other within this time are a burst. Once it has
 // displaced so many lots, the others get their new ends after it. Both are part of the format.
 inline constexpr std::int64_t burst_pause_us = 200'000;
 inline constexpr std::uint64_t displaced_in_burst = 1'000;
-inline constexpr std::size_t max_sale_name_bytes = 200;      // a longer name: 400
-inline constexpr std::size_t max_terms_bytes = 20'000;       // longer terms: 400
-inline constexpr std::size_t max_sale_bidders = 100'000;     // who accept its terms; then 409
-inline constexpr std::size_t max_lot_number_bytes = 32;      // a longer lot number: 400
-inline constexpr std::int64_t max_interval_seconds = 3'600;  // between two ends; longer: 400
-inline constexpr std::size_t max_search_bytes = 200;         // a longer ?q=: 400
-inline constexpr std::size_t max_corrections = 200;          // of one lot; a further one: 409
+inline constexpr std::size_t max_sale_bidders = 100'000;  // who accept its terms; then 409
+inline constexpr std::size_t max_corrections = 200;       // of one lot; a further one: 409
 // A sale's end, or a corrected one, that is further away: 400.
 inline constexpr std::int64_t max_time_to_end_us = 3'653LL * 24 * 3'600 * 1'000'000;
 inline constexpr std::int64_t clerk_undo_us = 60 * 1'000'000;  // a later undo by a clerk: 403
 // Corrected lots whose bids a gateway sends past the bidding service. The oldest is dropped.
 inline constexpr std::size_t max_unscreened_lots = 1'000;
 
-// ---- The public page of a sale --------------------------------------------------------------
-// Its description has the limit of a lot's.
-inline constexpr std::size_t max_place_bytes = 300;          // a longer one: 400
-inline constexpr std::size_t max_sponsors = 60;              // more: 400
-inline constexpr std::size_t max_sponsor_name_bytes = 200;   // a longer one: 400
-inline constexpr std::size_t max_sponsor_url_bytes = 1'000;  // a longer one: 400
-
 // ---- Live sales -----------------------------------------------------------------------------
-inline constexpr std::int64_t max_lot_units = 1'000;       // more: 400
-inline constexpr std::size_t max_passed_out = 200;         // copies of one lot; a further one: 409
-inline constexpr std::size_t max_video_url_bytes = 2'000;  // a longer one: 400
+inline constexpr std::size_t max_passed_out = 200;  // copies of one lot; a further one: 409
 
 // ---- Items ----------------------------------------------------------------------------------
-inline constexpr std::size_t max_items = 200;              // of a sale; a further one: 409
-inline constexpr std::size_t max_orders = 100'000;         // likewise, with the voided ones
-inline constexpr std::size_t max_item_name_bytes = 180;    // longer: 400; a line adds the quantity
-inline constexpr std::size_t max_item_levels = 20;         // more: 400
-inline constexpr std::int64_t max_item_units = 1'000'000;  // in a stock or an order; more: 400
-inline constexpr std::size_t shown_givers = 20;            // of an item; the oldest is dropped
-inline constexpr std::size_t max_receipt_text_bytes = 2'000;      // longer: 400
-inline constexpr std::size_t max_item_description_bytes = 4'000;  // longer: 400
-inline constexpr std::size_t max_level_text_bytes = 200;          // longer: 400
+inline constexpr std::size_t max_items = 200;       // of a sale; a further one: 409
+inline constexpr std::size_t max_orders = 100'000;  // likewise, with the voided ones
+inline constexpr std::size_t shown_givers = 20;     // of an item; the oldest is dropped
 
 // Tickets and purchases.
-inline constexpr std::size_t max_purchase_lines = 10;       // more: 400
-inline constexpr std::int64_t max_seats_of_unit = 100;      // more: 400
-inline constexpr std::int64_t max_seats_of_buyer = 1'000;   // in a sale; more: 409
-inline constexpr std::int64_t max_seats_of_sale = 100'000;  // a higher capacity: 400; more: 409
+inline constexpr std::int64_t max_seats_of_buyer = 1'000;  // in a sale; more: 409
 // Free, held and unpaid seats of a guest who is not approved, unless they are one unit; more: 409.
 inline constexpr std::int64_t max_unpaid_seats = 10;
-inline constexpr std::size_t max_released_orders = 1'000;    // by one request; the others stay
-inline constexpr std::size_t max_seat_question_bytes = 200;  // longer: 400
-inline constexpr std::size_t max_seat_choices = 20;          // more: 400
-inline constexpr std::size_t max_seat_choice_bytes = 100;    // longer: 400
+inline constexpr std::size_t max_released_orders = 1'000;  // by one request; the others stay
 
 // ---- The archive ----------------------------------------------------------------------------
 // Auctions leave the book so long after their end, unless the house has another setting. It is at
@@ -143,10 +105,6 @@ inline constexpr std::size_t documents_freed_at_once = 256;
 inline constexpr std::size_t quickly_rendered_bids = 10'000;
 
 // ---- Settlements ----------------------------------------------------------------------------
-inline constexpr std::size_t max_marked_auctions = 1'000;               // in a request; more: 400
-inline constexpr std::int64_t lot_offer_seconds = 72 * 3'600;           // by default
-inline constexpr std::int64_t max_lot_offer_seconds = 30 * 24 * 3'600;  // longer: 400
-inline constexpr std::size_t max_settlement_page = 1'000;  // lots; a higher ?limit=: 400
 // The answer as CSV has the lots up to this number, and the header Gavel-Truncated.
 inline constexpr std::size_t max_settlement_csv_lots = 100'000;
 
@@ -154,20 +112,13 @@ inline constexpr std::size_t max_settlement_csv_lots = 100'000;
 inline constexpr std::size_t max_settings_file_bytes = 1024 * 1024;  // a longer one is refused
 
 // ---- Invoices -------------------------------------------------------------------------------
-inline constexpr std::size_t max_fee_tiers = 20;     // more: 400
 inline constexpr std::size_t max_free_lines = 200;   // of a buyer in a sale; a further one: 409
 inline constexpr std::size_t max_payments = 1'000;   // likewise
 inline constexpr std::size_t max_documents = 1'000;  // likewise
-inline constexpr std::uint64_t max_skipped_invoice_number = 999'999'999'999;  // a higher one: 400
-inline constexpr std::size_t max_address_bytes = 500;          // a longer postal address: 400
-inline constexpr std::size_t max_invoice_text_bytes = 200;     // such as a charge's; longer: 400
 inline constexpr std::size_t max_invoiced_title_bytes = 200;   // of a lot; a longer one is cut
 inline constexpr std::size_t parties_published_at_once = 200;  // to PostgreSQL
 
 // Payment providers.
-inline constexpr std::size_t max_provider_id_bytes = 255;  // a longer one: 400
-inline constexpr std::size_t max_return_path_bytes = 200;  // likewise
-inline constexpr std::size_t max_other_invoices = 10;      // that one payment also pays; more: 400
 inline constexpr std::int64_t max_payment_age_days = 360;  // an earlier received_on: 400
 inline constexpr std::size_t max_provider_payments = 10 * max_payments;  // of a buyer; then 409
 inline constexpr std::size_t max_checkouts = 5'000;          // that are open; a further one: 409
@@ -191,7 +142,6 @@ inline constexpr std::size_t max_order_pages_a_day = 20;       // of an account
 inline constexpr std::size_t max_saving_pages_a_day = 10;      // likewise
 inline constexpr std::size_t max_lapsed_orders_a_day = 3;      // likewise
 inline constexpr std::size_t max_house_pages_an_hour = 6'000;  // for orders and for saving cards
-inline constexpr std::size_t max_charges_of_request = 1'000;   // more: 400
 inline constexpr std::size_t max_pending_charges = 20'000;     // more: 409
 inline constexpr std::size_t max_charges_of_guest = 20;  // in a sale; a further one is skipped
 // A request waits so long for Stripe, and the work goes on. Each is below the gateway's timeout.
@@ -239,16 +189,12 @@ inline constexpr std::int64_t transaction_keep_us = 24LL * 3600 * 1'000'000;  //
 inline constexpr std::size_t max_decided_transactions = 100'000 / table_divisor;
 inline constexpr std::int64_t max_vote_time_ms = 60'000;            // a longer vote_time_ms: 400
 inline constexpr std::size_t max_transaction_reason_bytes = 1'000;  // a longer reason is truncated
-inline constexpr std::size_t max_transaction_page = 100;            // a higher ?limit=: 400
 inline constexpr std::size_t max_waiting_for_locks = 10'000;  // bids on locked auctions; then 503
 
 // ---- Settings in the log --------------------------------------------------------------------
-inline constexpr std::size_t max_settings = 1'000;               // a new setting: 409
-inline constexpr std::size_t max_setting_name_bytes = 64;        // a longer name: 400
-inline constexpr std::size_t max_setting_value_bytes = 16'384;   // a longer value: 400
-inline constexpr std::size_t max_house_name_bytes = 200;         // a longer name: 400
-inline constexpr std::size_t max_house_text_bytes = 8'000;       // of its terms, for example; 400
-inline constexpr std::size_t max_privacy_notice_bytes = 50'000;  // a longer one: 400
+inline constexpr std::size_t max_settings = 1'000;              // a new setting: 409
+inline constexpr std::size_t max_setting_name_bytes = 64;       // a longer name: 400
+inline constexpr std::size_t max_setting_value_bytes = 16'384;  // a longer value: 400
 // Of the house's profile as JSON; more: 400. Before format 24 it had the limit of other settings.
 inline constexpr std::size_t max_profile_bytes = 96 * 1'024;
 inline constexpr std::size_t max_mailed_logo_bytes = 100'000;  // mails leave a larger one out
@@ -312,7 +258,6 @@ inline constexpr std::int64_t longest_stored_view_pause_ms = 500;
 // Pages in the write-ahead log of a view before it is merged. A merge syncs all of them, and delays
 // the sync of bids on the same disk.
 inline constexpr std::uint64_t view_merge_pages = 250;
-inline constexpr std::size_t max_auction_page = 10'000;  // a higher ?limit=: 400
 // Of a page that the auction service makes; it ends after the auction that reaches one of these.
 inline constexpr std::size_t auction_page_bytes = 8 * 1024 * 1024;
 inline constexpr std::size_t auction_page_bids = 50'000;  // which may have to be rendered: 25 ms
@@ -321,9 +266,8 @@ inline constexpr std::uint64_t max_listed_auctions = 10'000;
 // Auctions that are over in a gateway. It forgets the oldest, and reads them from the auction
 // service when it needs them.
 inline constexpr std::size_t max_remembered_auctions = 10'000;
-inline constexpr std::int64_t read_wait_ms = 1'000;             // view still behind: 503
-inline constexpr std::size_t max_waiting_reads = 10'000;        // further reads: 503
-inline constexpr std::size_t max_history_page_events = 10'000;  // a higher ?limit=: 400
+inline constexpr std::int64_t read_wait_ms = 1'000;       // view still behind: 503
+inline constexpr std::size_t max_waiting_reads = 10'000;  // further reads: 503
 // A history without ?limit= has the newest events up to one of these limits; a page ends at the
 // second one.
 inline constexpr std::size_t max_history_response_events = 100'000 / table_divisor;
@@ -334,7 +278,6 @@ inline constexpr std::size_t go_piece_auctions = 100;
 inline constexpr std::size_t max_queued_history_reads = 256;  // further reads: 503
 inline constexpr std::size_t max_waiting_posts = 10'000;      // further POST /events: 503
 inline constexpr std::size_t notice_page = 1'000;             // the page size without ?limit=
-inline constexpr std::size_t max_notice_page = 10'000;        // a higher ?limit=: 400
 inline constexpr std::size_t max_queued_notice_tasks = 256;   // further requests: 503
 // The notices of winners are kept for ever. Of all others the oldest are deleted.
 inline constexpr std::size_t max_other_notices = 100'000;
@@ -352,19 +295,10 @@ inline constexpr std::size_t max_accounts = 1'000'000;     // a new account: 503
 inline constexpr std::size_t max_credentials = 1'000'000;  // a new credential: 503
 // Of an account. A further link or token: 409. A further session ends the one that expires first.
 inline constexpr std::size_t max_account_credentials = 100;
-inline constexpr std::size_t max_invitations = 10'000;     // links that create accounts; more: 409
-inline constexpr std::size_t max_paddle_bytes = 20;        // longer: 400
-inline constexpr std::size_t max_merged_accounts = 20;     // into one; more: 409
-inline constexpr std::size_t max_new_accounts = 500;       // more in a request: 400
-inline constexpr std::size_t max_guests = 50'000;          // entries of a sale's list; then 409
-inline constexpr std::int64_t max_party_size = 100;        // of one entry; more: 400
-inline constexpr std::size_t max_changed_contacts = 50;    // accounts in a request; more: 400
-inline constexpr std::size_t max_changed_guests = 1'000;   // in one request; more: 400
-inline constexpr std::size_t max_table_bytes = 40;         // of a guest; longer: 400
-inline constexpr std::size_t max_guest_query_bytes = 200;  // longer: 400
-inline constexpr std::size_t open_work_examples = 20;      // of each kind; `count` has all
-inline constexpr std::size_t max_account_page = 1'000;     // a higher ?limit=: 400
-inline constexpr std::uint32_t max_link_uses = 10'000;     // more: 400
+inline constexpr std::size_t max_invitations = 10'000;  // links that create accounts; more: 409
+inline constexpr std::size_t max_merged_accounts = 20;  // into one; more: 409
+inline constexpr std::size_t max_guests = 50'000;       // entries of a sale's list; then 409
+inline constexpr std::size_t open_work_examples = 20;   // of each kind; `count` has all
 inline constexpr std::int64_t max_link_seconds = 30 * 24 * 3'600;    // a longer lifetime: 400
 inline constexpr std::int64_t max_token_seconds = 366 * 24 * 3'600;  // likewise
 inline constexpr std::int64_t cookie_seconds = 30 * 24 * 3'600;
@@ -410,9 +344,6 @@ inline constexpr int preview_image_pixels = 1'200;        // on each side; a lar
 inline constexpr std::size_t max_image_conversions = 16;  // waiting in a gateway; more: 503
 
 // ---- Seats ----------------------------------------------------------------------------------
-inline constexpr std::size_t max_changed_seats = 1'000;    // in one request; more: 400
-inline constexpr std::size_t max_seat_name_bytes = 100;    // longer: 400
-inline constexpr std::size_t max_seat_answer_bytes = 200;  // longer: 400
 // Of a buyer's record, so that it keeps room for her passkeys and cards; more: 409.
 inline constexpr std::size_t max_seat_texts_bytes = 48 * 1024;
 
@@ -427,11 +358,8 @@ inline constexpr std::size_t people_indexed_at_once = 500;  // in a turn of the 
 
 // ---- Accounts, at the gateway ---------------------------------------------------------------
 inline constexpr std::int64_t device_link_seconds = 600;
-inline constexpr std::size_t max_device_state_bytes = 1'500;    // in its QR code; more: 400
 inline constexpr std::int64_t link_seconds = 3'600;             // unless a request has expires_at
 inline constexpr std::int64_t token_seconds = 90 * 24 * 3'600;  // likewise
-inline constexpr std::size_t account_page = 100;                // the page size without ?limit=
-inline constexpr std::size_t max_names = 1'000;                 // more accounts in ?numbers=: 400
 inline constexpr std::int64_t names_timeout_ms = 1'000;         // then accounts have no names
 inline constexpr std::int64_t guess_timeout_ms = 1'000;         // then the caller has no account
 inline constexpr std::size_t max_queued_account_tasks = 5'000;  // further requests: 503
@@ -443,7 +371,6 @@ inline constexpr std::uint64_t max_mailed_links_to_address = 5;
 inline constexpr std::uint64_t max_mailed_links_of_client = 2'000;  // a whole hall has one address
 inline constexpr std::int64_t mailed_links_period_us = 3'600LL * 1'000'000;
 inline constexpr std::uint64_t max_mailed_links = 100'000;  // within an hour; further requests: 503
-inline constexpr std::size_t max_link_page_bytes = 500;     // a longer `page` of a link: 400
 // The codes in sign-in mails. Beyond each of their limits, only the link works.
 inline constexpr std::size_t code_digits = 8;
 inline constexpr std::int64_t code_us = 10LL * 60 * 1'000'000;
@@ -497,9 +424,6 @@ inline constexpr std::size_t max_queued_recipients = 1'000;   // in one entry of
 inline constexpr std::size_t max_message_entries = 1'000;     // within message_keep_us; more: 409
 inline constexpr std::size_t max_ticket_entries = 10'000;     // likewise, for tickets by mail
 inline constexpr std::size_t max_announcements = 20;          // likewise
-// A longer subject or text of an announcement gets 400.
-inline constexpr std::size_t max_announcement_subject_bytes = 200;
-inline constexpr std::size_t max_announcement_text_bytes = 5'000;
 // Facts in the warning about a deleted account. Further ones become "and more".
 inline constexpr std::size_t max_deletion_warnings = 10;
 
@@ -510,7 +434,6 @@ inline constexpr std::size_t max_audit_rows = 1'000'000;
 inline constexpr std::int64_t audit_keep_us = 90LL * 86'400 * 1'000'000;  // then deleted
 inline constexpr std::int64_t audit_cleaning_ms = 600'000;
 inline constexpr std::size_t max_expired_rows_at_once = 10'000;  // the next write deletes others
-inline constexpr std::size_t max_audit_page = 10'000;            // a higher ?limit=: 400
 inline constexpr std::size_t audit_page = 100;                   // the page size without ?limit=
 // A gateway sends its rows together. Rows beyond the limit are counted, but not stored. Bids for
 // others and callers without an account get fewer places, so that they cannot hide other acts.
@@ -542,8 +465,7 @@ inline constexpr std::size_t generation_digits = 12;  // 48 random bits tell res
 inline constexpr std::size_t backup_file_bytes = 16 * 1024 * 1024;
 
 // ---- Webhooks -------------------------------------------------------------------------------
-inline constexpr std::size_t max_webhooks = 100;             // a new webhook: 409
-inline constexpr std::size_t max_webhook_url_bytes = 2'000;  // a longer URL: 400
+inline constexpr std::size_t max_webhooks = 100;  // a new webhook: 409
 // Of one webhook, pending or not. Above the limit the oldest are forgotten.
 inline constexpr std::size_t max_deliveries = 100'000;
 // Threads that call webhooks, and calls of one webhook at a time. Further calls wait.
@@ -557,10 +479,7 @@ inline constexpr int webhook_failures_before_pause = 5;
 inline constexpr std::int64_t webhook_failing_us = 5LL * 86'400 * 1'000'000;
 // Replaced secrets of a webhook that still sign. Above the limit the oldest ends at once.
 inline constexpr std::size_t max_old_secrets = 4;
-inline constexpr std::int64_t secret_overlap_seconds = 24 * 3'600;           // by default
-inline constexpr std::int64_t max_secret_overlap_seconds = 30 * 24 * 3'600;  // longer: 400
-inline constexpr std::size_t delivery_page = 100;        // the page size without ?limit=
-inline constexpr std::size_t max_delivery_page = 1'000;  // a higher ?limit=: 400
+inline constexpr std::size_t delivery_page = 100;  // the page size without ?limit=
 // Entries of the log with pending notices that another node learns. After a change of the leader,
 // notices of later entries are sent again.
 inline constexpr std::size_t max_open_entries = 200;
@@ -572,7 +491,6 @@ inline constexpr std::size_t max_streams_of_account = 6;
 inline constexpr std::size_t max_streams_of_address = 1'000;
 inline constexpr std::int64_t stream_ping_ms = 5'000;        // an idle stream gets a ping
 inline constexpr std::size_t stream_window_events = 65'536;  // older Last-Event-ID: a new snapshot
-inline constexpr std::size_t max_named_lots = 200;           // in `lots` of a stream; more: 400
 // A viewer with more lots and unsent notices is disconnected.
 inline constexpr std::size_t max_viewer_backlog = 2'000;
 // A returning viewer gets its missed notices if they are among so many newest ones.
@@ -587,19 +505,15 @@ inline constexpr std::size_t snapshot_events = 1'000;
 inline constexpr std::size_t snapshot_bytes = 8 * 1024 * 1024;
 
 // ---- The rules of an auction ----------------------------------------------------------------
-inline constexpr std::size_t max_increment_rows = 50;               // more rows: 400
-inline constexpr std::int64_t max_soft_close_seconds = 24 * 3'600;  // longer: 400
-inline constexpr std::uint32_t max_soft_close_times = 10'000;       // more: 400; also the default
 // The year 2242; later: 400. Up to here a double distinguishes microseconds.
-inline constexpr std::int64_t max_opens_at_us = 8'589'934'592LL * 1'000'000;
+inline constexpr std::int64_t max_opens_at_us = max_time_seconds * 1'000'000;
 
 // ---- Receipts and proofs --------------------------------------------------------------------
 inline constexpr std::size_t seed_bytes = 32;
 inline constexpr std::size_t salt_bytes = 16;          // of a commitment: 128 bits resist a search
 inline constexpr std::size_t max_long_responses = 64;  // proofs and heads at a time; further: 503
 inline constexpr std::uint64_t heads_page = 31;        // the page size without ?limit=
-inline constexpr std::uint64_t max_heads_page = 10'000;  // a higher ?limit=: 400
-inline constexpr std::size_t receipts_kept = 100'000;    // repeats of older writes get no receipt
+inline constexpr std::size_t receipts_kept = 100'000;  // repeats of older writes get no receipt
 // A longer list of bids gets no salts, because proxies limit a response's headers to about 4 KB.
 inline constexpr std::size_t max_salted_bids = 50;
 inline constexpr std::size_t max_receipt_keys = 1'000;  // a further key: 409

@@ -230,16 +230,18 @@ TEST_CASE("the activity does not reveal bids on sealed auctions") {
     CHECK(g.get("/api/activity")->body() == before);
 }
 
+constexpr std::size_t most_codes = 100;  // in a request
+
 TEST_CASE("many QR codes are rendered in pieces, so that bids need not wait") {
     Gateway g;
     std::string many = "/";
-    for (std::size_t i = 1; i < limits::max_codes; ++i) many += ",/";
+    for (std::size_t i = 1; i < most_codes; ++i) many += ",/";
     const auto answer = g.get("/api/codes?paths=" + many);
     REQUIRE(answer->response.stream);
     const auto sink = std::make_shared<FakeSink>();
     answer->response.stream(sink);
     g.scheduler.run_ready();
-    CHECK(parse_json(sink->text())["codes"].size() == limits::max_codes);
+    CHECK(parse_json(sink->text())["codes"].size() == most_codes);
 }
 
 TEST_CASE("QR codes lead to the dashboard only") {
@@ -252,7 +254,7 @@ TEST_CASE("QR codes lead to the dashboard only") {
         CHECK(g.get("/api/codes?paths=" + paths)->status() == 400);
     }
     std::string many = "/";
-    for (std::size_t i = 0; i < limits::max_codes; ++i) many += ",/";
+    for (std::size_t i = 0; i < most_codes; ++i) many += ",/";
     CHECK(g.get("/api/codes?paths=" + many)->status() == 400);
 }
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "services/auction/api/answers.h"
-#include "services/contract/api/unknown_names.h"
+#include "services/contract/api/request_check.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {
@@ -67,19 +67,21 @@ bool checks_own_body(const api::Operation& operation) {
 }
 
 // Services add query parameters of their own. Those that lack the cluster's secret are anonymous.
-void check_query_of_client(api::Operation operation, const JSONRequest& request) {
-    if (request.is_from_service() || !request.caller().has_credential()) return;
+void check_query_of_client(const api::Operation& described, const JSONRequest& request) {
+    if (request.is_from_service()) return;
+    if (!request.caller().has_credential()) return api::check_query_values(described, request);
+    api::Operation operation = described;
     std::vector<std::string_view> known(operation.query.begin(), operation.query.end());
     for (const std::string_view of_nodes : {"level", "min_index"}) {
         if (std::ranges::count(known, of_nodes) == 0) known.push_back(of_nodes);
     }
     operation.query = known;
-    api::check_names(operation, request, api::Checked::query);
+    api::check_request(operation, request, api::Checked::query);
 }
 
 // Clients can also call this service directly, and a gateway of another release may know other
-// fields. So a route checks the same names as its public counterpart under /api.
-void check_names(Router& router) {
+// fields. So a route checks the same names and values as its public counterpart under /api.
+void check_requests(Router& router) {
     for (const Router::Route* const route : router.routes()) {
         const auto* const operation = api::find_operation(route->method, "/api" + route->pattern);
         if (operation == nullptr) continue;
@@ -87,7 +89,7 @@ void check_names(Router& router) {
                                const auto& request, const auto& respond, const auto& next) {
             check_query_of_client(*operation, request);
             if (!checks_body) return next.answer(request, respond);
-            auto ignored = api::check_names(*operation, request, api::Checked::body);
+            auto ignored = api::check_request(*operation, request, api::Checked::body);
             if (request.is_from_service()) ignored.clear();  // the gateway has listed them
             api::with_warnings(std::move(ignored), respond,
                                [&](const Responder& warning) { next.answer(request, warning); });
@@ -111,7 +113,7 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
         router().include(handlers_.back()->router(),
                          std::bind_front(&AuctionHandler::read_archived, this));
     }
-    check_names(router());
+    check_requests(router());
     add_health_routes();
 }
 

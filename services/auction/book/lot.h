@@ -26,7 +26,7 @@ struct LotImage {
 // What a catalogue has besides the name and the description of a lot.
 struct LotDetails {
     std::string category;
-    std::vector<LotImage> images;  // at most limits::max_images
+    std::vector<LotImage> images;
     // The price that the house expects. They have no effect on bids.
     std::optional<Money> estimate_low = {};
     std::optional<Money> estimate_high = {};

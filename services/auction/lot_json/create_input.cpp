@@ -1,6 +1,6 @@
 #include "services/auction/lot_json/create_input.h"
 
-#include <algorithm>
+#include <stdexcept>
 
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
@@ -26,17 +26,43 @@ void read_group(LotField::Group group, const Fields& fields, CreateAuction& crea
     }
 }
 
-// By LotField::place_in_edit.
-std::vector<const LotField*> editable_fields() {
-    std::vector<const LotField*> rows;
+// The general check leaves a create to its reader, because the Python platform had that route.
+void check_described(const Field& field) {
+    static const api::Schema& lot = *api::operation_at("POST", "/api/auctions").body;
+    const api::Schema* const schema = lot.find(field.name);
+    if (schema == nullptr) throw std::logic_error(field.name + " is missing from NewAuction");
+    api::check_value(*schema, field.value, field.path);
+}
+
+void check_group(LotField::Group group, const Fields& fields) {
     for (const LotField& row : lot_fields()) {
-        if (row.read_edit == nullptr) continue;
-        const auto is_later = [&row](const LotField* other) {
-            return other->place_in_edit > row.place_in_edit;
-        };
-        rows.insert(std::find_if(rows.begin(), rows.end(), is_later), &row);
+        if (row.group != group) continue;
+        if (const auto field = fields.find(row.name)) check_described(*field);
     }
-    return rows;
+}
+
+// In the Python platform's order of errors.
+CreateAuction read_basic_fields(const json& object) {
+    const Fields fields(object);
+    CreateAuction create;
+    create.duration_seconds = read_duration_seconds(object);
+    if (const auto end = fields.find("closes_at")) {
+        if (fields.find("duration_seconds")) {
+            throw end->refusal("give closes_at or duration_seconds, not both");
+        }
+        create.closes_at_us = end->time_us();
+    }
+    create.name = read_name(object);
+    create.starting_bid = read_starting_bid(object);
+    create.description = read_description(object);
+    return create;
+}
+
+void add_rules(const json& object, bool is_in_sale, CreateAuction& create) {
+    const bool has_end = is_in_sale || create.closes_at_us != 0 || create.duration_seconds != 0;
+    if (auto rules = read_rules(object, create.starting_bid, has_end)) {
+        create.rules = *std::move(rules);
+    }
 }
 
 }  // namespace
@@ -51,44 +77,11 @@ std::optional<AuctionRules> read_rules(const json& object, Money starting_bid, b
     return rules;
 }
 
-namespace {
-
-// `ignore(name, error)` is called for each detail with an unusable value.
-template <class Ignore>
-CreateAuction read_create(const json& object, bool is_in_sale, const Ignore& ignore) {
-    const Fields fields(object);
-    CreateAuction create;
-    create.duration_seconds = read_duration_seconds(object);
-    if (const auto end = fields.find("closes_at")) {
-        if (fields.find("duration_seconds")) {
-            throw end->refusal("give closes_at or duration_seconds, not both");
-        }
-        create.closes_at_us = end->time_us();
-    }
-    create.name = read_name(object);
-    create.starting_bid = read_starting_bid(object);
-    create.description = read_description(object);
-    const bool has_end = is_in_sale || create.closes_at_us != 0 || create.duration_seconds != 0;
-    if (auto rules = read_rules(object, create.starting_bid, has_end)) {
-        create.rules = *std::move(rules);
-    }
-    for (const LotField& row : lot_fields()) {
-        if (row.group != LotField::Group::detail) continue;
-        try {
-            if (const auto field = fields.find(row.name)) row.read(*field, create);
-        } catch (const HTTPError& error) {
-            ignore(row.name, error);
-        }
-    }
-    return create;
-}
-
-}  // namespace
-
 CreateAuction read_create(const json& object) {
     const Fields fields(object);
-    CreateAuction create = read_create(object, fields.find("sale_id").has_value(),
-                                       [](const char*, const HTTPError& error) { throw error; });
+    CreateAuction create = read_basic_fields(object);
+    add_rules(object, fields.find("sale_id").has_value(), create);
+    read_group(LotField::Group::detail, fields, create);
     read_group(LotField::Group::of_sale, fields, create);
     if (create.rules && (create.rules->is_live || create.rules->units != 0)) {
         check_rules(*create.rules, create.starting_bid, true);
@@ -99,14 +92,25 @@ CreateAuction read_create(const json& object) {
 NewAuction read_new_auction(const JSONRequest& request, const json& object) {
     static const auto& operation = api::operation_at("POST", "/api/auctions");
     const bool is_lenient = api::is_lenient(operation, request, &object);
-    NewAuction read;
-    read.create = read_create(object, false, [&](const char* name, const HTTPError& error) {
-        if (!is_lenient) throw error;
-        read.ignored.push_back({name, error.what()});
-    });
+    const Fields fields(object);
+    NewAuction read{read_basic_fields(object), {}};
+    check_group(LotField::Group::rule, fields);
+    add_rules(object, false, read.create);
+    for (const LotField& row : lot_fields()) {
+        const auto field =
+            row.group == LotField::Group::detail ? fields.find(row.name) : std::nullopt;
+        if (!field) continue;
+        try {
+            check_described(*field);
+            row.read(*field, read.create);
+        } catch (const HTTPError& error) {
+            if (!is_lenient) throw;
+            read.ignored.push_back({row.name, error.what()});
+        }
+    }
     for (const LotField& row : lot_fields()) {
         if (row.group != LotField::Group::of_sale) continue;
-        const auto field = Fields(object).find(row.name);
+        const auto field = fields.find(row.name);
         if (!field || field->value == "" || field->value == 0 || field->value == false) continue;
         if (!is_lenient) throw field->refusal(field->name + " is only for a lot of a sale");
         read.ignored.push_back({row.name, "only a lot of a sale has it"});
@@ -114,30 +118,18 @@ NewAuction read_new_auction(const JSONRequest& request, const json& object) {
     return read;
 }
 
-// As in a create, the errors of the basic fields come first.
-EditAuction read_edit(const nlohmann::json& object) {
-    const std::vector<const LotField*> rows = editable_fields();
+EditAuction read_edit(const json& object) {
     EditAuction edit;
-    for (const bool is_basic : {true, false}) {
-        for (const LotField* row : rows) {
-            if ((row->group == LotField::Group::basic) != is_basic) continue;
-            if (object.contains(row->name)) row->read_edit(object, row->name, edit);
-        }
+    for (const LotField& row : lot_fields()) {
+        if (row.read_edit != nullptr && object.contains(row.name))
+            row.read_edit(object, row.name, edit);
     }
     return edit;
 }
 
-void check_edited_fields(const nlohmann::json& object) {
-    std::vector<std::string_view> known;
-    for (const LotField* row : editable_fields()) known.emplace_back(row->name);
-    std::string all;
-    for (const auto name : known) (all += all.empty() ? "" : ", ") += name;
-    if (object.empty()) throw bad_request("give at least one of " + all);
-    for (const auto& [name, value] : object.items()) {
-        if (std::find(known.begin(), known.end(), name) != known.end()) continue;
-        throw invalid_field(name,
-                            name + " cannot be changed; the fields that can be changed are " + all);
-    }
+void check_lot_fields(const json& object) {
+    using enum LotField::Group;
+    for (const auto group : {rule, detail, of_sale}) check_group(group, Fields(object));
 }
 
 }  // namespace gavel::auction

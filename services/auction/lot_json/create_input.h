@@ -6,7 +6,7 @@
 
 #include "services/auction/book/command.h"
 #include "services/auction/rules/auction_rules.h"
-#include "services/contract/api/unknown_names.h"
+#include "services/contract/api/request_check.h"
 
 namespace gavel::auction {
 
@@ -34,7 +34,8 @@ NewAuction read_new_auction(const JSONRequest& request, const nlohmann::json& ob
 // HTTPError 400. Fields that cannot be changed are ignored.
 EditAuction read_edit(const nlohmann::json& object);
 
-// Throws HTTPError 400 if an edit has a field that cannot be changed, or none at all.
-void check_edited_fields(const nlohmann::json& object);
+// Throws HTTPError 400 if a rule, a detail or a field of a sale's lot does not have the type and
+// the limits of the API's description. A journal is read without them, because they can change.
+void check_lot_fields(const nlohmann::json& object);
 
 }  // namespace gavel::auction

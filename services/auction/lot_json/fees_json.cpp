@@ -38,12 +38,9 @@ Percent read_percent(const Field& field) {
 }
 
 Tiers read_tiers(const Field& field) {
-    field.list(0, limits::max_fee_tiers,
-               field.name + " must be a list of at most " + std::to_string(limits::max_fee_tiers) +
-                   " tiers, each {below, percent}");
     Tiers tiers;
-    for (std::size_t i = 0; i < field.value.size(); ++i) {
-        const Fields tier(field.entry(i, "a tier of " + field.name));
+    for (const Field& entry : field.entries("a tier of " + field.name)) {
+        const Fields tier(entry);
         const auto below = tier.find("below");
         if (below.has_value() == (tiers.size() + 1 == field.value.size())) {
             throw tier.refusal(

@@ -18,9 +18,8 @@ using Group = LotField::Group;
 
 // ---- Reading and writing one member ------------------------------------------------------------
 
-template <std::size_t MaxBytes>
-std::string read_text(const Field& field) {
-    return field.text(MaxBytes);
+const std::string& read_text(const Field& field) {
+    return field.text();
 }
 
 template <auto Member, auto Read>
@@ -56,6 +55,7 @@ void set_live(const Field& field, CreateAuction& create) {
     if (create.rules) create.rules->is_live = field.flag();
 }
 
+// A forged proof has passed no schema, and its units would overflow a sum.
 void set_units(const Field& field, CreateAuction& create) {
     const std::int64_t units = field.whole_number();
     if (units < 1 || units > limits::max_lot_units) {
@@ -114,8 +114,8 @@ void write_detail(JSONMembers& members, const char* name, const LotDetails& deta
 // ---- Kinds of rows -----------------------------------------------------------------------------
 
 template <auto Edited, auto ReadFromObject>
-constexpr LotField basic(const char* name, int place_in_edit) {
-    return {name, Group::basic, nullptr, edit_basic<Edited, ReadFromObject>, place_in_edit};
+constexpr LotField basic(const char* name) {
+    return {name, Group::basic, nullptr, edit_basic<Edited, ReadFromObject>};
 }
 
 template <auto Member, auto Read>
@@ -124,30 +124,29 @@ constexpr LotField fixed_rule(const char* name) {
 }
 
 template <auto Member, auto Edited, auto Read>
-constexpr LotField rule(const char* name, int place_in_edit = LotField::last_in_edit) {
-    return {name, Group::rule, set_rule<Member, Read>, edit_or_reset<Edited, Read>, place_in_edit};
+constexpr LotField rule(const char* name) {
+    return {name, Group::rule, set_rule<Member, Read>, edit_or_reset<Edited, Read>};
 }
 
 template <auto Member, auto Edited, auto Read>
-constexpr LotField detail(const char* name, int place_in_edit = LotField::last_in_edit) {
+constexpr LotField detail(const char* name) {
     return {.name = name,
             .group = Group::detail,
             .read = set_detail<Member, Read>,
             .read_edit = edit_or_reset<Edited, Read>,
-            .place_in_edit = place_in_edit,
             .write = write_detail<Member>};
 }
 
-template <auto Member, auto Edited, std::size_t MaxBytes>
-constexpr LotField searched_text(const char* name, int place_in_edit = LotField::last_in_edit) {
-    LotField row = detail<Member, Edited, read_text<MaxBytes>>(name, place_in_edit);
+template <auto Member, auto Edited>
+constexpr LotField searched_text(const char* name) {
+    LotField row = detail<Member, Edited, read_text>(name);
     row.searched = Member;
     return row;
 }
 
 template <auto Member, auto Edited>
-constexpr LotField estimate(const char* name, int place_in_edit) {
-    LotField row = detail<Member, Edited, &Field::money>(name, place_in_edit);
+constexpr LotField estimate(const char* name) {
+    LotField row = detail<Member, Edited, &Field::money>(name);
     row.read = set_estimate<Member>;
     return row;
 }
@@ -168,35 +167,32 @@ using Details = LotDetails;
 using Edit = EditAuction;
 using Rules = AuctionRules;
 
-// The numbers are the values of LotField::place_in_edit. A new field does not need one.
 constexpr std::array all_lot_fields{
     LotField{"sale_id"},
-    LotField{"lot_number", Group::of_sale, set_lot_number, edit_lot_number, 13},
-    basic<&Edit::name, read_name>("name", 1),
-    basic<&Edit::description, read_description>("description", 2),
-    basic<&Edit::starting_bid, read_starting_bid>("starting_bid", 5),
-    LotField{"closes_at", Group::end, nullptr, edit_or_reset<&Edit::closes_at_us, &Field::time_us>,
-             6},
+    LotField{"lot_number", Group::of_sale, set_lot_number, edit_lot_number},
+    basic<&Edit::name, read_name>("name"),
+    basic<&Edit::description, read_description>("description"),
+    basic<&Edit::starting_bid, read_starting_bid>("starting_bid"),
+    LotField{"closes_at", Group::end, nullptr, edit_or_reset<&Edit::closes_at_us, &Field::time_us>},
     LotField{"duration_seconds"},
 
-    detail<&Details::category, &Edit::category, read_text<limits::max_category_bytes>>("category",
-                                                                                       3),
-    detail<&Details::images, &Edit::images, read_images>("images", 4),
-    estimate<&Details::estimate_low, &Edit::estimate_low>("estimate_low", 7),
-    estimate<&Details::estimate_high, &Edit::estimate_high>("estimate_high", 8),
-    searched_text<&Details::donor, &Edit::donor, limits::max_donor_bytes>("donor", 9),
+    detail<&Details::category, &Edit::category, read_text>("category"),
+    detail<&Details::images, &Edit::images, read_images>("images"),
+    estimate<&Details::estimate_low, &Edit::estimate_low>("estimate_low"),
+    estimate<&Details::estimate_high, &Edit::estimate_high>("estimate_high"),
+    searched_text<&Details::donor, &Edit::donor>("donor"),
     only_in_sale(
-        detail<&Details::hammer_tax, &Edit::hammer_tax, read_percent>("hammer_tax_percent", 17)),
+        detail<&Details::hammer_tax, &Edit::hammer_tax, read_percent>("hammer_tax_percent")),
     only_in_sale(detail<&Details::value, &Edit::value, read_units_or_zero>("value")),
 
     fixed_rule<&Rules::format, read_format>("format"),
-    rule<&Rules::currency, &Edit::currency, read_currency>("currency", 12),
-    rule<&Rules::seller, &Edit::seller, read_seller>("seller", 11),
-    rule<&Rules::increments, &Edit::increments, read_increments>("increments", 14),
+    rule<&Rules::currency, &Edit::currency, read_currency>("currency"),
+    rule<&Rules::seller, &Edit::seller, read_seller>("seller"),
+    rule<&Rules::increments, &Edit::increments, read_increments>("increments"),
     fixed_rule<&Rules::proxy, &Field::flag>("proxy"),
-    rule<&Rules::reserve, &Edit::reserve, &Field::money>("reserve", 10),
-    rule<&Rules::buy_now_price, &Edit::buy_now_price, &Field::money>("buy_now_price", 15),
-    rule<&Rules::buy_now_policy, &Edit::buy_now_policy, read_policy>("buy_now_policy", 16),
+    rule<&Rules::reserve, &Edit::reserve, &Field::money>("reserve"),
+    rule<&Rules::buy_now_price, &Edit::buy_now_price, &Field::money>("buy_now_price"),
+    rule<&Rules::buy_now_policy, &Edit::buy_now_policy, read_policy>("buy_now_policy"),
     fixed_rule<&Rules::soft_close, read_soft_close>("soft_close"),
     not_in_sale(fixed_rule<&Rules::opens_at_us, &Field::time_us>("opens_at")),
     fixed_rule<&Rules::dutch, read_dutch>("dutch"),

@@ -12,8 +12,9 @@ namespace gavel {
 struct Field;
 }
 
-// The single list of a lot's fields. It drives the parsing of creates and edits, the check for
-// unknown fields, the details in responses, and the search.
+// The single list of a lot's fields. It drives the parsing of creates and edits, the details in
+// responses, and the search. Their types and limits are those of `NewAuction` in the API's
+// description.
 namespace gavel::auction {
 
 inline constexpr auto reversed_estimates_message = "estimate_low must not be above estimate_high";
@@ -28,7 +29,6 @@ struct LotField {
         detail,   // only describes the lot
         of_sale,  // only a lot of a sale has it
     };
-    static constexpr int last_in_edit = 100;
 
     const char* name = "";
     Group group = Group::basic;
@@ -37,9 +37,6 @@ struct LotField {
     void (*read)(const Field& field, CreateAuction& create) = nullptr;
     // Null if the field cannot be edited. REQUIRES: the object has the member `name`
     void (*read_edit)(const nlohmann::json& object, const char* name, EditAuction& edit) = nullptr;
-    // The field's position when an edit is validated, and in an edit's error texts. That order
-    // differs from the one for creates.
-    int place_in_edit = last_in_edit;
     // Writes the value if it is set. Null unless it is a member of LotDetails.
     void (*write)(JSONMembers& members, const char* name, const LotDetails& details) = nullptr;
     // The text in which a search looks for words, or null.

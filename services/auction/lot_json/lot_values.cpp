@@ -12,10 +12,8 @@ namespace {
 Increments read_table(const Field& field) {
     Increments increments{Increments::Kind::table, {}};
     if (field.value.empty()) throw field.refusal("increments must have a row");
-    field.list(1, limits::max_increment_rows,
-               "increments have at most " + std::to_string(limits::max_increment_rows) + " rows");
-    for (std::size_t i = 0; i < field.value.size(); ++i) {
-        const Fields row(field.entry(i, "a row of increments"));
+    for (const Field& entry : field.entries("a row of increments")) {
+        const Fields row(entry);
         const auto below = row.find("below");
         increments.rows.push_back(
             {below ? below->money().units : Increments::no_end, row.at("step").money().units});
@@ -55,22 +53,15 @@ DutchFall read_dutch(const Field& field) {
             fields.at("interval_seconds").whole_number()};
 }
 
-std::string read_line(const Field& field, std::size_t max_bytes) {
-    const nlohmann::json line = normalize_input(field.text());
-    return Field{line, field.name, field.path}.text(max_bytes);
-}
-
 Digest read_image_hash(const Field& field) {
     if (const auto digest = digest_from_hex(field.text())) return *digest;
     throw field.refusal(field.name + " must be a SHA-256 of 64 lower-case hexadecimal digits");
 }
 
 std::vector<LotImage> read_images(const Field& field) {
-    field.list(0, limits::max_images,
-               "images must be a list of at most " + std::to_string(limits::max_images));
     std::vector<LotImage> images;
-    for (std::size_t i = 0; i < field.value.size(); ++i) {
-        const Fields image(field.entry(i, "an image"));
+    for (const Field& entry : field.entries("an image")) {
+        const Fields image(entry);
         images.push_back({read_image_hash(image.at("large")), read_image_hash(image.at("small"))});
     }
     return images;
@@ -96,12 +87,8 @@ Currency read_currency(const Field& field) {
 }
 
 std::string read_lot_number(const Field& field) {
-    std::string number =
-        field.value.is_number_unsigned() ? json_text(field.value) : normalize_input(field.text());
-    if (number.empty() || number.size() > limits::max_lot_number_bytes) {
-        throw field.refusal("lot_number must be a text of 1 to " +
-                            std::to_string(limits::max_lot_number_bytes) + " bytes");
-    }
+    std::string number = field.value.is_number_unsigned() ? json_text(field.value) : field.line();
+    if (number.empty()) throw field.refusal("lot_number is required");
     return number;
 }
 

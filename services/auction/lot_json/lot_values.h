@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstddef>
 #include <string>
 #include <vector>
 
@@ -16,8 +15,6 @@ namespace gavel::auction {
 Increments read_increments(const Field& field);
 SoftClose read_soft_close(const Field& field);
 DutchFall read_dutch(const Field& field);
-// Line breaks and repeated blanks become one blank. The result may be empty.
-std::string read_line(const Field& field, std::size_t max_bytes);
 Digest read_image_hash(const Field& field);
 std::vector<LotImage> read_images(const Field& field);
 Format read_format(const Field& field);

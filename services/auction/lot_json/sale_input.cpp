@@ -46,6 +46,7 @@ CreateAuction read_new_lot(json object, const Sale& sale) {
         if (row.is_allowed_in_sale) known.emplace_back(row.name);
     }
     Fields(object).allow_only(known);
+    check_lot_fields(object);
     if (!Fields(object).find("currency")) object["currency"] = sale.details.currency.code;
     if (!sale.details.defaults.empty()) {
         const json defaults = parse_json(sale.details.defaults);
@@ -97,21 +98,17 @@ CorrectAuction read_correction(const json& object) {
 
 CorrectAuction read_correction_act(const json& object) {
     const Fields fields(object);
-    const auto is_set = [&fields](const char* name) {
-        const auto field = fields.find(name);
-        return field && field->flag();
-    };
     CorrectAuction correct{
         .kind = read_code<CorrectionKind>(fields.at("kind"), correction_kinds),
         .reason = read_code<CorrectionReason>(fields.at("reason"), correction_reasons)};
     if (correct.kind == CorrectionKind::void_bid) {
         correct.bidder = read_bidder(object);
-        correct.all = is_set("all");
+        correct.all = fields.is_set("all");
     } else if (correct.kind == CorrectionKind::award) {
         correct.bidder = read_bidder(object);
         correct.price = fields.at("price").money();
-        correct.force = is_set("force");
-        correct.competes = is_set("compete");
+        correct.force = fields.is_set("force");
+        correct.competes = fields.is_set("compete");
     } else if (correct.kind == CorrectionKind::amend) {
         const EditAuction all = read_edit(object);
         correct.amendment = EditAuction{.name = all.name,

@@ -3,29 +3,24 @@
 #include <span>
 #include <string_view>
 
+#include "services/contract/api/schema.h"
+
 // What the server knows of each operation of the OpenAPI document. The build derives it from the
-// JSON files in this folder (scripts/api_document.py).
+// JSON files in this folder (scripts/api_requests.py).
 
 namespace gavel::api {
-
-// The members that an object in a request can have.
-struct ObjectNames {
-    std::span<const std::string_view> names;
-    // For each name, the members of its value or of the entries of its list. Null if the value is
-    // not an object, or can have any names.
-    std::span<const ObjectNames* const> values;
-};
 
 struct Operation {
     std::string_view method;
     std::string_view pattern;  // as Router::add() takes it
     std::span<const std::string_view> query;
-    const ObjectNames* body;  // null unless the body is a JSON object with known members
+    const Schema* body;  // null for a read, and for a body that is not JSON
     // `x-foreign-request`: another party defines the names of the request, so none is checked.
     bool is_foreign;
     // `x-ignores-unknown-fields`: the Python platform or the Go platform had it. See is_lenient().
     bool ignores_unknown_fields;
-    bool takes_key;  // a write without `x-ignores-idempotency-key`
+    bool takes_key;            // a write without `x-ignores-idempotency-key`
+    const Schema* parameters;  // the query as an object; null if it has no parameters
 };
 
 std::span<const Operation> operations();

@@ -10,6 +10,7 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/invalid_field.h"
 #include "common/http/url.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/person.h"
@@ -192,14 +193,11 @@ Task<Response> AccountsAPI::list_public_names(JSONRequest request, CallerAccount
 
 Task<Response> AccountsAPI::create_accounts(JSONRequest request) {
     const json& object = request.object();
-    const auto paddles = object.find("paddles");
-    const bool has_list = paddles != object.end() && paddles->is_array();
-    const json count = object.value("count", json(has_list ? paddles->size() : 1U));
-    if (!count.is_number_unsigned() || count < 1U || count > limits::max_new_accounts) {
-        throw invalid_field("count", "count must be a number from 1 to " +
-                                         std::to_string(limits::max_new_accounts));
-    }
-    std::vector<std::string> secrets(count.get<std::size_t>());
+    const Fields fields(object);
+    const auto paddles = fields.find("paddles");
+    std::size_t count = paddles ? paddles->value.size() : 1;
+    if (const auto given = fields.find("count")) count = given->whole_number();
+    std::vector<std::string> secrets(count);
     json body = members(object, {"limit", "sale_id", "paddle", "paddles"});
     body["count"] = count;
     body["role"] = object.value("role", json(to_string(Role::bidder)));
@@ -229,16 +227,8 @@ Task<Response> AccountsAPI::change_account(JSONRequest request) {
         co_return co_await change_own_sign_in(request);
     }
     json rights = members(object, {"role", "state", "limit", "paddle"});
-    // The auction service refuses a list or an object here, and need not parse its content for
-    // that.
-    for (json& value : rights) {
-        if (value.is_structured()) value.clear();
-    }
     const std::string name = object.contains("name") ? read_account_name(object) : "";
     if (rights.empty() && name.empty()) throw bad_request("name, role, state or limit is required");
-    if (text_member(rights, "state") == to_string(AccountState::deleted)) {
-        throw invalid_field("state", "use DELETE, which also erases the name");
-    }
 
     const CallerAccount& caller = caller_account(request);
     if (!caller.is_at_desk()) require_own_or_operator(caller, number);
@@ -337,7 +327,7 @@ Task<Response> AccountsAPI::send_body(const JSONRequest& request, std::string pa
 Task<Response> AccountsAPI::delete_account(JSONRequest request) {
     const AccountNumber number = account_of(request);
     const json body = try_parse_json(request.body());
-    const bool is_forced = body.is_object() && read_optional_flag(body, "force");
+    const bool is_forced = body.is_object() && Fields(body).is_set("force");
     const CallerAccount& caller = caller_account(request);
     require_own_or_operator(caller, number);
     // An account that has deleted itself cannot repeat the request. So the accounts service, which

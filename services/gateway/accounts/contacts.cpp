@@ -18,12 +18,8 @@ using nlohmann::json;
 
 Task<Response> AccountsAPI::change_contacts(JSONRequest request) {
     const Field list = Fields(request.object()).at("accounts");
-    list.list(1, limits::max_changed_contacts,
-              "accounts must be a list of 1 to " + std::to_string(limits::max_changed_contacts) +
-                  " entries");
     std::vector<AccountNumber> numbers;
-    for (std::size_t i = 0; i < list.value.size(); ++i) {
-        const Field entry = list.entry(i, entry_path("accounts", i));
+    for (const Field& entry : list.entries()) {
         const AccountNumber number = Fields(entry).at("account").account();
         if (std::ranges::count(numbers, number) != 0)
             throw entry.refusal(entry.name + " repeats an earlier account");

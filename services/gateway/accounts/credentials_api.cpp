@@ -11,6 +11,7 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/invalid_field.h"
 #include "common/http/url.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/credentials.h"
@@ -107,7 +108,7 @@ Task<Response> CredentialsAPI::create_link(const JSONRequest& request) {
             "role, limit, sale_id and uses are not allowed in a link to an existing account: leave "
             "them out");
     }
-    const bool keeps_others = read_optional_flag(object, "keep_others");
+    const bool keeps_others = Fields(object).is_set("keep_others");
     if (!creates_accounts && !keeps_others) credential["replaces_links"] = true;
     return send_link(request, std::move(credential), lifetime_s, "");
 }
@@ -135,10 +136,9 @@ Task<Response> CredentialsAPI::create_recovery_link(JSONRequest request) {
 }
 
 Task<Response> CredentialsAPI::check_link(const JSONRequest& request) {
-    const json link = request.object().value("link", json());
-    if (!link.is_string()) throw invalid_field("link", "link is required");
-    const json hashed{{"link", sha256_text(secret_in(link.get<std::string>()))},
-                      {"with_name", read_optional_flag(request.object(), "with_name")}};
+    const std::string link = text_member(request.object(), "link");
+    const json hashed{{"link", sha256_text(secret_in(link))},
+                      {"with_name", Fields(request.object()).is_set("with_name")}};
     ServiceRequest asked = by_house("POST", "/links/check", json_text(hashed));
     asked.idempotent = true;
     return pass_on(parts_.auctions, auction_service_name, std::move(asked));
@@ -238,7 +238,7 @@ Task<Response> CredentialsAPI::end_session(const JSONRequest& request) {
 }
 
 Task<Response> CredentialsAPI::sign_out(JSONRequest request) {
-    const bool is_everywhere = read_optional_flag(request.object(), "everywhere");
+    const bool is_everywhere = Fields(request.object()).is_set("everywhere");
     request.set_response_header("Set-Cookie", delete_cookie(parts_.public_url));
     if (!request.caller().credential) co_return no_content();
     Response revoked = co_await or_refusal(revoke_own(request, is_everywhere));

@@ -8,6 +8,7 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/invalid_field.h"
 #include "common/http/url.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/mail_texts.h"
@@ -32,7 +33,7 @@ Response redirection(const std::string& url) {
 // The language for mails: that of the page, or else the browser's first one that mails have.
 std::string language_of(const JSONRequest& request) {
     const bool has_body = !is_read(request.method());
-    const std::string named = has_body ? read_optional_text(request.object(), "language") : "";
+    const std::string named = has_body ? text_member(request.object(), "language") : "";
     std::string language = mail_texts().language_for(named);
     if (!language.empty()) return language;
     return mail_texts().preferred_language(request.header("Accept-Language").value_or(""));
@@ -103,15 +104,15 @@ Task<Response> SignInAPI::sign_in(const JSONRequest& request) {
     const JSONRequest by_nobody = from_nobody(request);
     // Read before the link is used up.
     Guest guest{new_secret(parts_.host)};
-    if (!read_optional_text(object, "name").empty()) guest.name = read_account_name(object);
-    guest.keeps_name = read_optional_flag(object, "keep_name");
+    if (!text_member(object, "name").empty()) guest.name = read_account_name(object);
+    guest.keeps_name = Fields(object).is_set("keep_name");
     if (const auto passkey = object.find("passkey"); passkey != object.end()) {
         return prove(by_nobody, {{"passkey", *passkey}}, guest);
     }
     const std::string link = text_member(object, "link");
     if (link.empty() && (object.contains("challenge") || object.contains("code"))) {
         const std::string challenge = text_member(object, "challenge");
-        if (challenge.empty() || challenge.size() > limits::max_name_bytes) {
+        if (challenge.empty()) {
             throw invalid_field("challenge",
                                 "challenge must be the text that with_code has returned");
         }
@@ -134,13 +135,13 @@ Task<Response> SignInAPI::sign_in(const JSONRequest& request) {
 
 Task<Response> SignInAPI::mail_link(JSONRequest request, std::optional<CallerAccount> caller) {
     json link{{"email", text_member(request.object(), "email")},
-              {"auction_id", read_optional_text(request.object(), "auction_id")},
+              {"auction_id", text_member(request.object(), "auction_id")},
               {"client", request.client()},
               {"language", language_of(request)},
               {"region", reader_region(request)}};
     if (caller) link.update({{"account", caller->number}, {"origin", caller->origin}});
     link.update(members(request.object(), {"page", "with_code"}));
-    const bool with_code = read_optional_flag(link, "with_code");
+    const bool with_code = Fields(link).is_set("with_code");
     const ServiceRequest mail =
         patient(following(request, "POST", "/sign_in/mail", json_text(link)));
     json sent = object_for(request, co_await parts_.people.ask(mail));

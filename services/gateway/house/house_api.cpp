@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <nlohmann/json.hpp>
+#include <ranges>
 #include <string_view>
 #include <vector>
 
@@ -80,17 +81,8 @@ Task<Response> HouseAPI::read_profile(JSONRequest request) {
 Task<Response> HouseAPI::read_codes(const JSONRequest& request) {
     const std::string paths = request.query("paths").value_or("");
     std::vector<nlohmann::json> codes;
-    for (std::size_t from = 0; from <= paths.size();) {
-        const std::size_t end = std::min(paths.find(',', from), paths.size());
-        const std::string path = paths.substr(from, end - from);
-        from = end + 1;
-        if (!path.starts_with('/') || path.size() > limits::max_code_path_bytes) {
-            throw invalid_field("paths", "paths must be a list like /lots/1,/lots/2");
-        }
-        if (codes.size() == limits::max_codes) {
-            throw invalid_field("paths",
-                                "at most " + std::to_string(limits::max_codes) + " codes at once");
-        }
+    for (const auto part : std::views::split(paths, ',')) {
+        const std::string path(part.begin(), part.end());
         codes.push_back({{"path", path}, {"link", parts_.public_url + path}});
     }
     return ready<Response>(answer_with_qr_codes(parts_.loop, "codes", std::move(codes)));

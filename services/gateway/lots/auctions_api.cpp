@@ -12,7 +12,7 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/headers.h"
 #include "common/http/static_files.h"
-#include "services/contract/api/unknown_names.h"
+#include "services/contract/api/request_check.h"
 #include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/json_reader.h"
@@ -94,7 +94,7 @@ void AuctionsAPI::place_bid(const JSONRequest& request, const Responder& respond
     }
     static const auto& operation = api::operation_at("POST", "/api/auctions/<auction_id>/bid");
     limit_json_values(request);
-    api::with_warnings(api::check_names(operation, request, api::Checked::body), respond,
+    api::with_warnings(api::check_request(operation, request, api::Checked::body), respond,
                        [&](const Responder& warning) {
                            send_bid(request, read_bid(request.object(), request.caller()), warning);
                        });

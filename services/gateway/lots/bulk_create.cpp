@@ -12,7 +12,7 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/headers.h"
 #include "common/http/invalid_field.h"
-#include "services/contract/api/unknown_names.h"
+#include "services/contract/api/request_check.h"
 #include "services/contract/fields.h"
 #include "services/contract/limits.h"
 #include "services/gateway/requests/answers.h"
@@ -25,20 +25,12 @@ constexpr std::size_t large_body_bytes = std::size_t{128} * 1024;
 constexpr std::size_t lots_in_group = 25;
 constexpr std::int64_t pause_before_group_ms = 1;
 
-const nlohmann::json& read_lots(const nlohmann::json& object) {
-    const std::string error =
-        "auctions must be a list of 1 to " + std::to_string(limits::max_bulk_auctions) + " lots";
-    const auto lots = Fields(object).find("auctions");
-    if (!lots) throw invalid_field("auctions", error);
-    return lots->list(1, limits::max_bulk_auctions, error);
-}
-
 class BulkCreate {
   public:
     BulkCreate(WritePath& writes, JSONRequest request)
         : writes_(writes),
           request_(std::move(request)),
-          items_(read_lots(request_.object())),
+          items_(request_.object().at("auctions")),
           key_(read_write_key(request_).value_or("")),
           results_(items_.size()) {}
 
@@ -135,7 +127,7 @@ Task<Response> create_auctions(Scheduler& loop, WritePath& writes, const JSONReq
     limited.set_trace(request.trace());
     if (!request.is_from_service()) limited.reuse(request.long_body());
     static const auto& operation = api::operation_at("POST", "/api/auctions/bulk");
-    api::check_names(operation, limited, api::Checked::body);
+    api::check_request(operation, limited, api::Checked::body);
     // Each lot goes to a route of the Python platform, which would be lenient without a credential.
     limited.headers().add("Prefer", "handling=strict");
     return BulkCreate::run(&loop, &writes, std::move(limited));

@@ -73,9 +73,7 @@ Task<Response> ImagesAPI::remove(JSONRequest request) {
 
 void ImagesAPI::read(const JSONRequest& request, const Responder& respond) {
     const std::string hash = hash_in_path(request);
-    const auto format = request.query("format");
-    if (format && *format != "jpeg") throw invalid_field("format", "format must be jpeg");
-    const Reader reader{respond, format.has_value()};
+    const Reader reader{respond, request.query("format").has_value()};
     ++requests_;
     const auto known = by_hash_.find(hash);
     if (known != by_hash_.end()) {

@@ -26,22 +26,12 @@ std::int64_t read_lifetime(const JSONRequest& request, std::int64_t now_us, std:
     constexpr std::int64_t day_s = 86'400;
     const auto expiry = Fields(request.object()).find("expires_at");
     if (!expiry || is_done(request)) return default_s;
-    if (!expiry->value.is_number()) throw expiry->refusal("expires_at must be a Unix time");
     const double seconds = expiry->value.get<double>() - static_cast<double>(now_us) / 1e6;
     if (!(seconds > 0 && seconds <= static_cast<double>(max_s))) {
         throw expiry->refusal("expires_at must be in the future, and at most " +
                               std::to_string(max_s / day_s) + " days from now");
     }
     return static_cast<std::int64_t>(std::ceil(seconds));
-}
-
-bool read_optional_flag(const json& object, const char* name) {
-    return object.contains(name) && Field{object[name], name}.flag();
-}
-
-std::string read_optional_text(const json& object, const char* name) {
-    const auto field = Fields(object).find(name);
-    return field ? field->text() : "";
 }
 
 json members(const json& object, std::initializer_list<const char*> names) {

@@ -25,12 +25,6 @@ std::string account_path(AccountNumber account);
 std::int64_t read_lifetime(const JSONRequest& request, std::int64_t now_us, std::int64_t default_s,
                            std::int64_t max_s);
 
-// False if the member is missing. Throws HTTPError 400 for any other value, also for null.
-bool read_optional_flag(const nlohmann::json& object, const char* name);
-
-// "" if the member is missing or null. Throws HTTPError 400 for any other value that is not text.
-std::string read_optional_text(const nlohmann::json& object, const char* name);
-
 // The members of `object` with these names.
 nlohmann::json members(const nlohmann::json& object, std::initializer_list<const char*> names);
 

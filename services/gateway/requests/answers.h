@@ -6,7 +6,7 @@
 #include "common/http/json_request.h"
 #include "common/http/response.h"
 #include "common/runtime/task.h"
-#include "services/contract/api/unknown_names.h"
+#include "services/contract/api/request_check.h"
 
 // How the steps of a task use the answers of other services, and of each other.
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "services/contract/api/unknown_names.h"
+#include "services/contract/api/request_check.h"
 #include "services/gateway/requests/admission.h"
 #include "services/gateway/requests/answers.h"
 
@@ -49,11 +49,11 @@ void check_caller(const Callers& callers, AccessMode access,
     }
 }
 
-std::vector<api::Ignored> check_request(const api::Operation& operation,
-                                        const RouteOptions& options, const JSONRequest& request) {
-    if (options.checks_own_body) return api::check_names(operation, request, api::Checked::query);
+std::vector<api::Ignored> check_fields(const api::Operation& operation, const RouteOptions& options,
+                                       const JSONRequest& request) {
+    if (options.checks_own_body) return api::check_request(operation, request, api::Checked::query);
     limit_json_values(request);
-    return api::check_names(operation, request, api::Checked::query_and_body);
+    return api::check_request(operation, request, api::Checked::query_and_body);
 }
 
 }  // namespace
@@ -102,7 +102,7 @@ void RouteGate::answer(const Served& served, const JSONRequest& request, const R
             return check_and_run(&served, own, is_guarded);
         });
     }
-    auto ignored = check_request(served.operation, served.options, request);
+    auto ignored = check_fields(served.operation, served.options, request);
     if (ignored.empty()) return served.callback(request, respond);
     api::with_warnings(std::move(ignored), respond,
                        [&](const Responder& warning) { served.callback(request, warning); });
@@ -123,7 +123,7 @@ Task<Response> RouteGate::check_and_run(const Served* served, JSONRequest reques
         }
         request.set_context(admission);
     }
-    auto ignored = check_request(served->operation, served->options, request);
+    auto ignored = check_fields(served->operation, served->options, request);
     Task<Response> work =
         is_guarded ? repetitions_.answer(request, std::bind_front(&RouteGate::run, this, served),
                                          repetition)

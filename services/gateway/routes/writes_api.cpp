@@ -47,10 +47,9 @@ bool has_one_key(const PublicRoute& route) {
 JSONRequest write_in(const JSONRequest& request) {
     const Fields fields(request.object());
     const auto body = fields.find("body");
-    JSONRequest write(fields.at("method").text(limits::max_method_bytes),
-                      fields.at("path").text(limits::max_target_bytes), body ? body->text() : "");
-    write.headers().set("Idempotency-Key",
-                        fields.at("key").text(limits::max_idempotency_key_bytes));
+    JSONRequest write(fields.at("method").text(), fields.at("path").text(),
+                      body ? body->text() : "");
+    write.headers().set("Idempotency-Key", fields.at("key").text());
     read_write_key(write);
     return write;
 }

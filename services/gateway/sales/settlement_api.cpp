@@ -62,13 +62,8 @@ std::optional<std::set<AccountNumber>> read_chosen_accounts(const JSONRequest& r
     const json body = try_parse_json(request.body());
     const auto field = body.is_object() ? Fields(body).find("accounts") : std::nullopt;
     if (!field) return std::nullopt;
-    const json& list = field->list(1, limits::max_names,
-                                   "accounts must be a list of 1 to " +
-                                       std::to_string(limits::max_names) + " account numbers");
     std::set<AccountNumber> accounts;
-    for (std::size_t i = 0; i < list.size(); ++i) {
-        accounts.insert(field->entry(i, "an entry of accounts").account());
-    }
+    for (const Field& entry : field->entries()) accounts.insert(entry.account());
     return accounts;
 }
 
@@ -198,9 +193,6 @@ Task<json> SettlementAPI::read_named_page(JSONRequest request, std::string query
 
 Task<Response> SettlementAPI::list(JSONRequest request) {
     const auto format = request.query("format");
-    if (format && *format != "csv" && *format != "json") {
-        throw invalid_field("format", "format must be csv or json");
-    }
     const bool is_table =
         format ? *format == "csv" : request.headers().has_token("Accept", "text/csv");
     const std::string query = page_query(request);

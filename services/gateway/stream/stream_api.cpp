@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -25,28 +26,14 @@ std::optional<StreamEventId> last_event_of(const JSONRequest& request) {
     return std::nullopt;
 }
 
-// True for 1, false for 0 and without the parameter.
-bool read_switch(const JSONRequest& request, const std::string& name) {
-    const auto text = request.query(name);
-    if (text && *text != "0" && *text != "1") throw invalid_field(name, name + " must be 0 or 1");
-    return text == "1";
-}
-
 // Returns the ids in the given order, without duplicates.
 std::vector<std::uint64_t> read_named_lots(std::string_view text) {
     std::vector<std::uint64_t> lots;
-    std::size_t count = 0;
-    for (std::size_t begin = 0; !text.empty() && begin <= text.size();) {
-        const std::size_t end = std::min(text.find(',', begin), text.size());
-        const auto id = parse_id(text.substr(begin, end - begin));
+    for (const auto part : std::views::split(text, ',')) {
+        const auto id = parse_id(std::string_view(part));
         if (!id)
             throw invalid_field("lots", "lots must be ids of auctions, with commas between them");
-        if (++count > limits::max_named_lots) {
-            throw invalid_field(
-                "lots", "lots can have at most " + std::to_string(limits::max_named_lots) + " ids");
-        }
         if (std::find(lots.begin(), lots.end(), *id) == lots.end()) lots.push_back(*id);
-        begin = end + 1;
     }
     return lots;
 }
@@ -66,11 +53,8 @@ std::optional<ViewerRequest> read_viewer(const JSONRequest& request, const Strea
                          .is_gzip = accepts_gzip(request.headers()),
                          .last_event = last_event_of(request)};
     if (const auto text = request.query("bidder")) {
-        std::string name = text->size() > limits::max_bidder_bytes ? "" : normalize_name(*text);
-        if (name.empty()) {
-            throw invalid_field("bidder", "bidder must be a name of at most " +
-                                              std::to_string(limits::max_bidder_bytes) + " bytes");
-        }
+        std::string name = normalize_name(*text);
+        if (name.empty()) throw invalid_field("bidder", "bidder must be a name");
         viewer.bidders.push_back(std::move(name));
     }
     return viewer;
@@ -104,7 +88,7 @@ void StreamAPI::poll(const JSONRequest& request, const Responder& respond) {
     StreamShape shape;
     shape.without_bids = true;
     shape.sale_id = read_sale_query(request);
-    shape.notices = read_switch(request, "notices");
+    shape.notices = request.query("notices") == "1";
     if (!view_.caught_up())
         return respond(JSONResponse::unavailable("the gateway is catching up, try again"));
     PollText text = hub_.poll(shape, last_event_of(request), accepts_gzip(request.headers()));
@@ -128,9 +112,9 @@ void StreamAPI::subscribe(const JSONRequest& request, const Responder& respond) 
             throw invalid_field("auction_id", "auction_id must be an auction's id");
     }
     shape.sale_id = read_sale_query(request);
-    shape.without_bids = read_switch(request, "lean");
-    shape.notices = read_switch(request, "notices");
-    shape.has_quick_pings = read_switch(request, "ping");
+    shape.without_bids = request.query("lean") == "1";
+    shape.notices = request.query("notices") == "1";
+    shape.has_quick_pings = request.query("ping") == "1";
     const auto viewer = read_viewer(request, shape);
     if (!view_.caught_up()) {
         return respond(JSONResponse::unavailable("the gateway is catching up, try again"));

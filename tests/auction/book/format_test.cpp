@@ -181,8 +181,8 @@ TEST_CASE("a create names the estimate or donor that it cannot use") {
           "estimate_low must not be above estimate_high");
     CHECK(reason(R"("estimate_low":8.5)") == "estimate_low has too many decimals for JPY");
     CHECK(reason(R"("donor":5)") == "donor must be text");
-    CHECK(reason(R"("donor":")" + std::string(limits::max_donor_bytes + 1, 'x') + '"') ==
-          "donor is longer than 200 bytes");
+    CHECK(reason(R"("donor":")" + std::string(201, 'x') + '"') ==
+          "donor is longer than 200 characters");
 }
 
 }  // namespace

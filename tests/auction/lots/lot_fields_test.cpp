@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string>
 
 #include "common/base/json.h"
@@ -11,6 +12,7 @@
 #include "services/auction/lot_json/create_input.h"
 #include "services/auction/lot_json/public_auction.h"
 #include "services/auction/lot_json/sale_input.h"
+#include "services/contract/api/request_check.h"
 #include "services/contract/fields.h"
 #include "tests/auction/sale_commands.h"
 
@@ -46,7 +48,7 @@ struct DetailedSale : SaleBook {
         return done(decode(encode(with_seed({.action = read_new_lot(request, sale_at(id))}))));
     }
     void change(AuctionId lot, const nlohmann::json& request) {
-        check_edited_fields(request);
+        api::check_value(*api::operation_at("PATCH", "/api/auctions/<auction_id>").body, request);
         EditAuction values = read_edit(request);
         values.auction_id = lot;
         done(decode(encode({.action = values})));
@@ -87,14 +89,19 @@ TEST_CASE("each detail of a lot is stored, shown and hashed, after a create and 
     }
 }
 
-TEST_CASE("an edit refuses its basic fields first, and the others in the order of its list") {
-    CHECK_THROWS_WITH(read_edit(parse_json(R"({"category":1,"starting_bid":-1})")),
-                      doctest::Contains("starting_bid"));
-    CHECK_THROWS_WITH(read_edit(parse_json(R"({"currency":1,"seller":[]})")),
-                      "seller must be text");
-    CHECK_THROWS_WITH(
-        check_edited_fields(parse_json("{}")),
-        doctest::Contains("of name, description, category, images, starting_bid, closes_at,"));
+TEST_CASE("the list has the fields that the API describes for a new lot and for an edit") {
+    const auto described = [](const char* method, const char* pattern) {
+        const auto names = api::operation_at(method, pattern).body->names;
+        return std::set(names.begin(), names.end());
+    };
+    std::set<std::string_view> all;
+    std::set<std::string_view> editable;
+    for (const LotField& row : lot_fields()) {
+        all.insert(row.name);
+        if (row.read_edit != nullptr) editable.insert(row.name);
+    }
+    CHECK(all == described("POST", "/api/auctions"));
+    CHECK(editable == described("PATCH", "/api/auctions/<auction_id>"));
 }
 
 }  // namespace

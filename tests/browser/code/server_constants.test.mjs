@@ -31,7 +31,8 @@ for (const file of await readdir(new URL('frontend/static', ROOT), { recursive: 
   if (/^(?!vendor).*\.js$/.test(file)) sources.set(file, await read(`frontend/static/${file}`));
 }
 
-const HEADERS = await read('common/limits.h') + await read('services/contract/limits.h');
+const HEADERS = (await Promise.all(['common/limits.h', 'services/contract/limits.h',
+  'services/contract/request_limits.h'].map(read))).join('');
 
 function serverLimit(name) {
   const [, product] = new RegExp(`\\b${name} =([\\d'L*\\s]+);`).exec(HEADERS) ?? assert.fail(name);
@@ -95,57 +96,15 @@ test('only the list of fields and the translations name the donor', () => {
   assert.deepEqual(naming.map(([file]) => file), ['state/lot_fields.js']);
 });
 
-test('the limits of entries are those of the server', () => {
+// Those of single fields are generated into request_limits.js.
+test('the limits that the API does not describe are those of the server', () => {
   for (const [name, ofServer] of Object.entries({
-    ADDRESS_BYTES: 'max_address_bytes',
-    DOCUMENT_NUMBER_MAX: 'max_skipped_invoice_number',
-    INVOICE_TEXT_BYTES: 'max_invoice_text_bytes',
-    PADDLE_BYTES: 'max_paddle_bytes',
-    BIDDER_BYTES: 'max_bidder_bytes',
-    CARDS_AT_ONCE: 'max_new_accounts',
-    CONTACTS_A_REQUEST: 'max_changed_contacts',
-    PARTY_SIZE: 'max_party_size',
-    DURATION_MAX_SECONDS: 'max_duration_seconds',
-    FEE_TIERS: 'max_fee_tiers',
-    GUESTS_OF_POSTER: 'max_link_uses',
-    HOUSE_NAME_BYTES: 'max_house_name_bytes',
-    HOUSE_TEXT_BYTES: 'max_house_text_bytes',
     IMAGE_BYTES: 'max_body_bytes',
-    IMAGES_A_LOT: 'max_images',
-    DESCRIPTION_BYTES: 'max_description_bytes',
-    PLACE_BYTES: 'max_place_bytes',
-    TICKET_SEATS: 'max_seats_of_unit',
-    SALE_SEATS: 'max_seats_of_sale',
-    SEAT_QUESTION_BYTES: 'max_seat_question_bytes',
-    SEAT_CHOICES: 'max_seat_choices',
-    SEAT_CHOICE_BYTES: 'max_seat_choice_bytes',
-    GUEST_MAIL_SUBJECT_BYTES: 'max_announcement_subject_bytes',
-    GUEST_MAIL_TEXT_BYTES: 'max_announcement_text_bytes',
-    SPONSORS: 'max_sponsors',
-    SPONSOR_NAME_BYTES: 'max_sponsor_name_bytes',
-    SPONSOR_URL_BYTES: 'max_sponsor_url_bytes',
-    PRIVACY_NOTICE_BYTES: 'max_privacy_notice_bytes',
-    ITEM_DESCRIPTION_BYTES: 'max_item_description_bytes',
-    LEVEL_TEXT_BYTES: 'max_level_text_bytes',
-    ITEM_LEVELS: 'max_item_levels',
-    ITEM_NAME_BYTES: 'max_item_name_bytes',
-    ITEM_UNITS: 'max_item_units', HELD_UNITS: 'max_held_units',
-    PURCHASE_LINES: 'max_purchase_lines', UNAPPROVED_SEATS: 'max_unpaid_seats',
-    SEAT_NAME_BYTES: 'max_seat_name_bytes', SEAT_ANSWER_BYTES: 'max_seat_answer_bytes',
-    SIGN_IN_PAGE_BYTES: 'max_link_page_bytes',
-    CHARGES_AT_ONCE: 'max_charges_of_request',
-    RECEIPT_TEXT_BYTES: 'max_receipt_text_bytes',
-    LOT_UNITS: 'max_lot_units',
-    VIDEO_URL_BYTES: 'max_video_url_bytes',
+    HELD_UNITS: 'max_held_units',
+    UNAPPROVED_SEATS: 'max_unpaid_seats',
     OPEN_LOTS_OF_SELLER: 'max_open_auctions',
-    SALE_INTERVAL_MAX_SECONDS: 'max_interval_seconds',
     SALE_LOTS: 'max_sale_lots',
-    SALE_NAME_BYTES: 'max_sale_name_bytes',
-    SALE_TERMS_BYTES: 'max_terms_bytes',
-    SEARCH_BYTES: 'max_search_bytes',
-    SOFT_CLOSE_MAX_TIMES: 'max_soft_close_times',
   })) assert.equal(limits[name], serverLimit(ofServer), name);
-  assert.equal(limits.SOFT_CLOSE_MAX_MINUTES * 60, serverLimit('max_soft_close_seconds'));
   assert.equal(limits.AMOUNT_MAX * 10 ** limits.AMOUNT_DECIMALS, serverLimit('max_money_units'));
   assert.equal(limits.CARD_DAYS * 86_400, serverLimit('max_link_seconds'));
   assert.equal(limits.CARD_MAX_DAYS * 86_400, serverLimit('max_token_seconds'));
@@ -155,19 +114,12 @@ test('the requests of the page stay within the limits of the server', () => {
   for (const [name, ofServer] of Object.entries({
     AUCTIONS_PER_PAGE: 'max_auction_page',
     AUDIT_ROWS_SEARCHED: 'max_audit_page',
-    BULK_BIDS_A_REQUEST: 'max_bulk_bids',
-    CODES_A_REQUEST: 'max_codes',
     DEVICE_STATE_BYTES: 'max_device_state_bytes',
-    HISTORY_EXPORT_PAGE: 'max_history_page_events',
-    LOTS_A_REQUEST: 'max_bulk_auctions',
     LOTS_REQUEST_BYTES: 'max_body_bytes',
-    MARKS_A_REQUEST: 'max_marked_auctions',
     NAMES_A_REQUEST: 'max_names',
-    PEOPLE_A_REQUEST: 'max_account_page',
     PEOPLE_SHOWN: 'max_account_page',
     SEARCH_RESULTS: 'max_auction_page',
   })) assert.ok(limits[name] <= serverLimit(ofServer), name);
-  assert.ok(limits.NAMED_LOTS <= serverLimit('max_named_lots'));
   assert.ok(limits.STREAM_SILENCE_MS > 2 * serverLimit('stream_ping_ms'));
   assert.ok(limits.LINK_MAX_SECONDS > serverLimit('max_link_seconds'));
 });

@@ -31,8 +31,8 @@ BODIES = {
 }
 # A browser makes these objects, so an error names them as a whole.
 OPAQUE = ("passkey", "keys")
-# The response refuses these entries one by one. Gavel does not read a browser's `expirationTime`.
-NOT_REFUSED = r"/api/accounts accounts\[0\]\.\w+|/api/me/push expirationTime"
+# The response refuses these entries one by one.
+NOT_REFUSED = r"/api/accounts accounts\[0\]\.\w+"
 # At the auction service, these paths take other bodies than at the gateway, or do not exist.
 OTHER_BODIES = r"/api/accounts(/\{account\})?$|/api/images$|/api/setup|/auction\."
 # Valid values for the required members of nested objects, by name.

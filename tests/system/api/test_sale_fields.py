@@ -36,7 +36,7 @@ class SaleFields(SystemTest):
             if name in special:
                 yield name, special[name]
                 continue
-            kinds = self.description.resolve(described).get("type")
+            kinds = self.description.resolve(described.get("anyOf", [described])[0]).get("type")
             kind = kinds[0] if isinstance(kinds, list) else kinds
             self.assertIn(kind, of_type, f"this test needs a sample for {name}")
             yield name, of_type[kind]
@@ -124,13 +124,6 @@ class SaleFields(SystemTest):
         self.assertEqual(again.json["sale"]["fees"], later["fees"])
         for other in ({"fees": {"lot_fee": 4}}, {"defaults": {"increments": 20}}):
             self.assert_answer(self.gavel.call("PATCH", path, edit | other, key), 422)
-
-    def test_of_two_unusable_fields_the_same_one_is_refused_as_in_earlier_releases(self) -> None:
-        for first, second in (("terms", "fees"), ("description", "cover"), ("goal", "rehearsal")):
-            answer = self.gavel.call("POST", "/api/sales", {
-                "name": "Gala", "currency": "GBP", first: [], second: []}, OPERATOR)
-            self.assert_answer(answer, 400)
-            self.assertRegex(answer.json["error"], f"^{first} ")
 
     def test_each_field_of_a_sale_has_a_description(self) -> None:
         self.assertEqual([name for name, field in self.properties("NewSale").items()

@@ -25,9 +25,9 @@ MISTAKES = (
     ("live", True, "only a lot of a sale has it"),
     ("units", 6, "only a lot of a sale has it"),
     ("category", 5, "category must be text"),
-    ("category", "x" * 61, "category is longer than 60 bytes"),
-    ("images", ["a.png"], "an image must be an object"),
-    ("images", "a.png", "images must be a list of at most 8"),
+    ("category", "x" * 61, "category is longer than 60 characters"),
+    ("images", ["a.png"], "images[0] must be an object"),
+    ("images", "a.png", "images must be a list of at most 8 entries"),
     ("donor", 5, "donor must be text"),
     ("estimate_low", "cheap", "estimate_low must be a number"))
 

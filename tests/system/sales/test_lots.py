@@ -78,26 +78,20 @@ class Lots(SystemTest):
         lamp = gavel.create("Lamp", 50)
         image = {"large": "a" * 64, "small": "b" * 64}
         for changes, reason in (
-                ({}, "give at least one of name, description, category, images, starting_bid, "
-                     "closes_at, estimate_low, estimate_high, donor, reserve, seller, currency, "
-                     "lot_number, increments, buy_now_price, buy_now_policy, hammer_tax_percent, "
-                     "value, bids_on_steps, live"),
-                ({"proxy": True}, "proxy is not a known field: The fields are name, description, "
-                                  "category, estimate_low, estimate_high, donor, images, "
-                                  "starting_bid, closes_at, reserve, seller, currency, lot_number, "
-                                  "increments, buy_now_price, buy_now_policy, value, "
-                                  "hammer_tax_percent, live, bids_on_steps"),
+                ({}, "the body must have at least one field"),
                 ({"donor": 5}, "donor must be text"),
                 ({"estimate_low": 9, "estimate_high": 8},
                  "estimate_low must not be above estimate_high"),
-                ({"category": "x" * 61}, "category is longer than 60 bytes"),
-                ({"images": [image] * 9}, "images must be a list of at most 8"),
+                ({"category": "x" * 61}, "category is longer than 60 characters"),
+                ({"images": [image] * 9}, "images must be a list of at most 8 entries"),
                 ({"images": [{**image, "small": "B" * 64}]},
-                 "small of an image must be a SHA-256 of 64 lower-case hexadecimal digits"),
-                ({"images": [{"large": "a" * 64}]}, "small of an image is required"),
+                 "images[0].small must be a SHA-256 of 64 lower-case hexadecimal digits"),
+                ({"images": [{"large": "a" * 64}]}, "images[0].small is required"),
                 ({"closes_at": 5}, "closes_at must be in the future, and after the opening")):
             with self.subTest(changes=changes):
                 self.assertEqual(self.edit(gavel, lamp, changes, status=400).json["error"], reason)
+        self.assertRegex(self.edit(gavel, lamp, {"proxy": True}, status=400).json["error"],
+                         "^proxy is not a known field: The fields are name, starting_bid, ")
         both = gavel.call("POST", "/api/auctions", {"name": "Lamp", "starting_bid": 5,
                                                     "duration_seconds": 60, "closes_at": 8e9})
         self.assert_answer(both, 400, {"error": "give closes_at or duration_seconds, not both"})
@@ -214,8 +208,8 @@ class Settlement(SystemTest):
         gavel = self.platform()
         lamp = self.sold(gavel, "Lamp", [("bob", 60), ("ann", 70)])
         for body, reason in (
-                ({"paid": True}, "auctions must be a list of 1 to 1000 ids"),
-                ({"auctions": ["x"], "paid": True}, "auctions must be a list of ids"),
+                ({"paid": True}, "auctions is required"),
+                ({"auctions": ["x"], "paid": True}, "auctions[0] must be an id"),
                 ({"auctions": [lamp["id"]]}, "give paid or collected"),
                 ({"auctions": [lamp["id"]], "paid": 1}, "paid must be true or false")):
             with self.subTest(body=body):

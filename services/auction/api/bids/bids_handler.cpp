@@ -5,7 +5,7 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/bids/ceiling.h"
 #include "services/auction/api/subject_handler.h"
-#include "services/contract/api/unknown_names.h"
+#include "services/contract/api/request_check.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"
 
@@ -19,7 +19,7 @@ PlaceBid read_place_bid(const JSONRequest& request) {
         if (!usual) {
             static const auto& operation =
                 api::operation_at("POST", "/api/auctions/<auction_id>/bid");
-            api::check_names(operation, request, api::Checked::body);
+            api::check_request(operation, request, api::Checked::body);
         }
         auto [bidder, amount, is_maximum] =
             usual ? *std::move(usual) : read_bid(request.object(), request.caller());

@@ -31,11 +31,7 @@ HTTPError unfit_for_cards() {
 
 std::string read_return_path(const Fields& fields) {
     const auto given = fields.find("return_to");
-    std::string path = given ? given->text(limits::max_return_path_bytes) : "/";
-    const auto is_plain = [](char c) { return c > ' ' && c <= '~'; };
-    if (path.starts_with('/') && std::all_of(path.begin(), path.end(), is_plain)) return path;
-    throw invalid_field("return_to",
-                        "return_to must be a path of the dashboard in ASCII, like /#/mine");
+    return given ? given->text() : "/";
 }
 
 HTTPError refused_by_stripe(const std::string& refusal) {
@@ -229,7 +225,7 @@ RefundCard CardRequests::read_refund(const JSONRequest& request, const Sale& sal
     return {sale.id,
             party,
             amount.units,
-            payment ? payment->text(limits::max_provider_id_bytes) : "",
+            payment ? payment->text() : "",
             reduces_price,
             reduced,
             is_refund_undecided(fields, reduced) && has_rules_of_0_8};
@@ -238,9 +234,8 @@ RefundCard CardRequests::read_refund(const JSONRequest& request, const Sale& sal
 GiveUpRefund CardRequests::read_give_up(const JSONRequest& request, SaleId sale,
                                         const std::string& party) const {
     const Fields fields(request.object());
-    GiveUpRefund wish{sale, party, fields.at("refund").text(limits::max_provider_id_bytes)};
-    const auto force = fields.find("force");
-    if (!force || !force->flag()) {
+    GiveUpRefund wish{sale, party, fields.at("refund").text()};
+    if (!fields.is_set("force")) {
         throw HTTPError({409, "refund_may_arrive"},
                         "Stripe may have this refund, and the guest would get the money twice if "
                         "you return it in another way: look it up there, then send force: true");

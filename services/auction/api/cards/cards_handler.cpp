@@ -128,10 +128,9 @@ class CardsHandler : public SubjectHandler {
         const Fields fields(request.object());
         const auto sale = parse_id(fields.at("sale_id").text());
         if (!sale) throw HTTPError(404, no_sale_message);
-        const auto without_lines = fields.find("without_lines");
         const AssignPayment assignment{*sale, read_bidder(request.object()),
                                        std::string(request.path_parameter("payment")),
-                                       without_lines && without_lines->flag()};
+                                       fields.is_set("without_lines")};
         if (assignment.payment.size() > limits::max_provider_id_bytes) {
             throw bad_request("the id of the payment is too long");
         }

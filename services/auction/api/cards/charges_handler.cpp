@@ -22,15 +22,10 @@ namespace {
 using nlohmann::json;
 
 std::vector<ChargeCards::Wanted> read_charges(const json& object) {
-    constexpr std::size_t most = limits::max_charges_of_request;
-    const Field field = Fields(object).at("charges");
-    const json& list =
-        field.list(1, most, "charges must be a list of 1 to " + std::to_string(most) + " entries");
     std::vector<ChargeCards::Wanted> charges;
     std::set<AccountNumber> accounts;
-    for (const json& entry : list) {
+    for (const json& entry : object.at("charges")) {
         try {
-            if (!entry.is_object()) throw bad_request("it must be an object");
             const Fields fields(entry);
             const AccountNumber account = fields.at("account").account();
             if (!accounts.insert(account).second) {
@@ -291,7 +286,7 @@ class ChargesHandler : public SubjectHandler {
         const Fields fields(request.object());
         const auto account = fields.find("account");
         const GiveUpCharges wish{sale_named(request), account ? account->account() : 0};
-        if (const auto force = fields.find("force"); !force || !force->flag()) {
+        if (!fields.is_set("force")) {
             throw HTTPError({409, "charge_may_arrive"},
                             "Stripe may have charged the card, and the guest would pay twice if "
                             "you take the money in another way: look it up there, then send "

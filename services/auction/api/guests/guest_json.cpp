@@ -20,20 +20,14 @@ using nlohmann::json;
 
 std::string read_table(const json& value) {
     if (value.is_null()) return "";
-    const json line = value.is_number_unsigned() ? json_text(value)
-                                                 : normalize_input(Field{value, "table"}.text());
-    return Field{line, "table"}.text(limits::max_table_bytes);
+    return value.is_number_unsigned() ? json_text(value) : Field{value, "table"}.line();
 }
 
 std::int64_t read_companions(const Field& party_size) {
-    const std::int64_t people = party_size.whole_number();
-    if (people >= 1 && people <= limits::max_party_size) return people - 1;
-    throw party_size.refusal("party_size must be from 1 to " +
-                             std::to_string(limits::max_party_size));
+    return party_size.whole_number() - 1;
 }
 
 GuestChange read_guest_change(const json& entry) {
-    if (!entry.is_object()) throw bad_request("it must be an object");
     const Fields fields(entry);
     GuestChange change{fields.at("account").account()};
     if (entry.contains("paddle")) change.paddle = read_paddle(entry["paddle"]);
@@ -80,13 +74,9 @@ void add_other_limit(std::string& entries, const Sale& sale, const AccountTable&
 }  // namespace
 
 std::vector<GuestChange> read_guest_changes(const json& object) {
-    const Field guests = Fields(object).at("guests");
-    const json& list = guests.list(
-        1, limits::max_changed_guests,
-        "guests must be a list of 1 to " + std::to_string(limits::max_changed_guests) + " entries");
     std::vector<GuestChange> changes;
     std::set<AccountNumber> accounts;
-    for (const json& entry : list) {
+    for (const json& entry : object.at("guests")) {
         try {
             GuestChange change = read_guest_change(entry);
             if (!accounts.insert(change.account).second) {

@@ -109,7 +109,7 @@ class GuestsHandler : public SubjectHandler {
             request.query_number("limit", limits::max_account_page).value_or(limits::account_page);
         Page page{.sale_id = sale_named(request),
                   .bidders = {},
-                  .size = std::max<std::size_t>(size, 1),
+                  .size = size,
                   .last = request.query_number("after", limits::max_accounts).value_or(0),
                   .has_only_waiting = request.query_number("waiting", 1) == 1U};
         page.has_all_accounts = page.has_only_waiting || request.query_number("all", 1) == 1U;

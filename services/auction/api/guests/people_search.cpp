@@ -53,10 +53,6 @@ bool GuestQuery::is_in_name(const std::string& name) const {
 
 std::optional<GuestQuery> read_guest_query(const JSONRequest& request) {
     const std::string typed = normalize_name(request.query("q").value_or(""));
-    if (typed.size() > limits::max_guest_query_bytes) {
-        throw invalid_field(
-            "q", "q is longer than " + std::to_string(limits::max_guest_query_bytes) + " bytes");
-    }
     return typed.empty() ? std::nullopt : std::optional(GuestQuery(typed));
 }
 

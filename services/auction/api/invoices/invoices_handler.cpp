@@ -29,9 +29,7 @@ namespace {
 // Returns the field's text as a single line, or "" if the field is absent.
 std::string read_invoice_text(const Fields& fields, const char* name) {
     const auto field = fields.find(name);
-    if (!field) return "";
-    const nlohmann::json line = normalize_input(field->text());
-    return Field{line, name}.text(limits::max_invoice_text_bytes);
+    return field ? field->line() : "";
 }
 
 // Returns the total cost of the lots in `ids`, a list like "17,18", with premium and tax. Lots that
@@ -216,8 +214,6 @@ class InvoicesHandler : public InvoiceRoutes {
             constexpr auto end_free = static_cast<std::size_t>(LineKind::commission);
             kind = read_code<LineKind>(fields.at("kind"), std::span(line_kinds).first(end_free),
                                        first_free);
-        } else if (const auto named = fields.find("kind"); named && named->text() != "charge") {
-            throw invalid_field("kind", "kind must be charge on a statement");
         }
         AddInvoiceLine add{.sale_id = sale_in(request).id,
                            .party = party,
@@ -285,10 +281,6 @@ class InvoicesHandler : public InvoiceRoutes {
     void skip_numbers(const JSONRequest& request, const Responder& respond) {
         const Fields fields(request.object());
         const auto last = static_cast<std::uint64_t>(fields.at("last").whole_number());
-        if (last > limits::max_skipped_invoice_number) {
-            throw invalid_field("last", "last must be a whole number from 0 to " +
-                                            std::to_string(limits::max_skipped_invoice_number));
-        }
         const Render render = render_accepted([this](const Outcome&) { return numbers(); });
         submitter_.submit(request, SkipInvoiceNumbers{last}, render, respond);
     }
@@ -309,8 +301,6 @@ class InvoicesHandler : public InvoiceRoutes {
     void set_commission(const JSONRequest& request, const Responder& respond) {
         const std::string party = party_in(request);
         const Fields fields(request.object());
-        if (!request.object().contains("commission"))
-            throw invalid_field("commission", "commission is required");
         SetPartyTerms terms{sale_in(request).id, party};
         const auto tiers = fields.find("commission");
         terms.commission = tiers ? std::optional(read_tiers(*tiers)) : std::nullopt;

@@ -9,15 +9,7 @@
 #include "services/contract/limits.h"
 
 namespace gavel::auction {
-namespace {
-
-std::uint64_t read_line_id(const Field& field, const char* what) {
-    const auto id = parse_id(field.value.is_string() ? field.text() : json_text(field.value));
-    if (!id) throw field.refusal(field.name + " must be the id of " + what);
-    return *id;
-}
-
-}  // namespace
+namespace {}  // namespace
 
 ReducedLine read_reduced_line(const Fields& fields) {
     const auto line = fields.find("line");
@@ -35,16 +27,11 @@ ReducedLine read_reduced_line(const Fields& fields) {
     if (premium && !lot) throw invalid_field("premium", "premium needs auction_id");
     if (lot) {
         return {premium && premium->flag() ? ReducedLine::Of::premium : ReducedLine::Of::hammer,
-                read_line_id(*lot, "a lot")};
+                lot->id()};
     }
     if (!line) return {};
     const std::int64_t count = quantity ? quantity->whole_number() : 0;
-    if (quantity && (count < 1 || count > limits::max_item_units)) {
-        throw invalid_field("quantity",
-                            "quantity must be from 1 to " + std::to_string(limits::max_item_units));
-    }
-    return {ReducedLine::Of::free_line, read_line_id(*line, "a line of the invoice"), count,
-            seat_ids};
+    return {ReducedLine::Of::free_line, line->id(), count, seat_ids};
 }
 
 ReducedLine read_refunded_line(const Fields& fields, bool has_rules_of_0_8) {

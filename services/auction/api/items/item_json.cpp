@@ -18,16 +18,8 @@ namespace {
 
 // ---- Reading a value ---------------------------------------------------------------------------
 
-template <std::int64_t Least, std::int64_t Most = limits::max_item_units>
-std::int64_t read_unit_count(const Field& field) {
-    const std::int64_t count = field.whole_number();
-    if (count >= Least && count <= Most) return count;
-    throw field.refusal(field.name + " must be from " + std::to_string(Least) + " to " +
-                        std::to_string(Most));
-}
-
-std::string read_one_line(const Field& field, std::size_t max_bytes) {
-    std::string line = read_line(field, max_bytes);
+std::string read_one_line(const Field& field) {
+    std::string line = field.line();
     if (line.empty()) throw field.refusal(field.name + " is required");
     return line;
 }
@@ -37,28 +29,18 @@ std::int64_t read_item_amount(const Field& field) {
 }
 
 std::string read_item_description(const Field& field) {
-    return field.text(limits::max_item_description_bytes);
+    return field.text();
 }
 
 std::vector<std::int64_t> read_levels(const Field& field) {
-    field.list(
-        0, limits::max_item_levels,
-        "levels must be a list of at most " + std::to_string(limits::max_item_levels) + " amounts");
     std::vector<std::int64_t> levels;
-    for (std::size_t i = 0; i < field.value.size(); ++i) {
-        levels.push_back(field.entry(i, "levels").money().units);
-    }
+    for (const Field& entry : field.entries("levels")) levels.push_back(entry.money().units);
     return levels;
 }
 
 std::vector<std::string> read_level_texts(const Field& field) {
-    field.list(0, limits::max_item_levels,
-               "level_texts must be a list with one text for each level");
     std::vector<std::string> texts;
-    for (std::size_t i = 0; i < field.value.size(); ++i) {
-        texts.push_back(
-            read_line(field.entry(i, "a text of level_texts"), limits::max_level_text_bytes));
-    }
+    for (const Field& entry : field.entries()) texts.push_back(entry.line());
     return texts;
 }
 
@@ -67,20 +49,9 @@ OrderLine read_order_line(const Field& entry) {
     const Field id = fields.at("item_id");
     OrderLine line{parse_number<ItemId>(id.text()).value_or(0)};
     if (line.item == 0) throw id.refusal("item_id must be the id of an item");
-    if (const auto field = fields.find("quantity")) line.quantity = read_unit_count<1>(*field);
+    if (const auto field = fields.find("quantity")) line.quantity = field->whole_number();
     if (const auto field = fields.find("amount")) line.amount = read_units_or_zero(*field);
     return line;
-}
-
-// The entries of a list that must not be empty.
-std::vector<Field> entries_up_to(const Field& field, std::size_t most) {
-    field.list(1, most,
-               field.name + " must be a list with 1 to " + std::to_string(most) + " entries");
-    std::vector<Field> entries;
-    for (std::size_t i = 0; i < field.value.size(); ++i) {
-        entries.push_back(field.entry(i, "an entry of " + field.name));
-    }
-    return entries;
 }
 
 // ---- Writing a value ---------------------------------------------------------------------------
@@ -150,7 +121,7 @@ struct ItemField {
 };
 
 void take_item_name(const Fields& fields, const char* name, SetItem& change) {
-    change.name = read_one_line(fields.at(name), limits::max_item_name_bytes);
+    change.name = read_one_line(fields.at(name));
 }
 
 // Null makes the item an appeal, and 0 a free ticket.
@@ -176,11 +147,11 @@ constexpr std::array all_item_fields{
     ItemField{"name", write_item_member<&ItemDetails::name, &ItemWriter::text>, take_item_name},
     ItemField{"price", write_item_price, take_item_price},
     clearable<&ItemDetails::levels, &SetItem::levels, read_levels, &ItemWriter::amounts>("levels"),
-    clearable<&ItemDetails::stock, &SetItem::stock, read_unit_count<0>, &ItemWriter::number>(
+    clearable<&ItemDetails::stock, &SetItem::stock, &Field::whole_number, &ItemWriter::number>(
         "stock"),
     ItemField{"left", write_units_left},
     ItemField{"held", write_units_held},
-    clearable<&ItemDetails::max_per_buyer, &SetItem::max_per_buyer, read_unit_count<1>,
+    clearable<&ItemDetails::max_per_buyer, &SetItem::max_per_buyer, &Field::whole_number,
               &ItemWriter::number>("max_per_buyer"),
     clearable<&ItemDetails::goal, &SetItem::goal, read_item_amount, &ItemWriter::units>("goal"),
     clearable<&ItemDetails::value, &SetItem::value, read_units_or_zero, &ItemWriter::units>(
@@ -198,8 +169,7 @@ constexpr std::array all_item_fields{
     clearable<&ItemDetails::admits, &SetItem::admits, &Field::flag, &ItemWriter::flag>("admits"),
     clearable<&ItemDetails::is_available_after_close, &SetItem::is_available_after_close,
               &Field::flag, &ItemWriter::flag>("available_after_close"),
-    ItemField{"seats", write_item_seats,
-              take_or_clear<&SetItem::seats, read_unit_count<1, limits::max_seats_of_unit>>},
+    ItemField{"seats", write_item_seats, take_or_clear<&SetItem::seats, &Field::whole_number>},
     clearable<&ItemDetails::on_sale_until_us, &SetItem::on_sale_until_us, &Field::time_us,
               &ItemWriter::time>("on_sale_until"),
 };
@@ -237,7 +207,7 @@ PlaceOrder read_order(const nlohmann::json& object) {
     const Fields fields(object);
     PlaceOrder order;
     if (fields.find("bidder")) order.party = read_bidder(object);
-    if (const auto field = fields.find("quantity")) order.quantity = read_unit_count<1>(*field);
+    if (const auto field = fields.find("quantity")) order.quantity = field->whole_number();
     if (const auto field = fields.find("amount")) order.amount = field->money().units;
     if (const auto field = fields.find("show_name")) order.shows_name = field->flag();
     if (const auto field = fields.find("over_capacity")) order.exceeds_capacity = field->flag();
@@ -245,7 +215,7 @@ PlaceOrder read_order(const nlohmann::json& object) {
     if (const auto field = fields.find("notify")) order.is_quiet = !field->flag();
     if (const auto field = fields.find("paddle")) {
         if (!order.party.empty()) throw field->refusal("give bidder or paddle, not both");
-        order.paddle = read_one_line(*field, limits::max_lot_number_bytes);
+        order.paddle = read_one_line(*field);
     }
     if (const auto field = fields.find("replaces")) {
         order.replaces = parse_number<OrderId>(field->text()).value_or(0);
@@ -258,7 +228,7 @@ PlaceOrder read_purchase(const nlohmann::json& object) {
     const Fields fields(object);
     PlaceOrder purchase = read_order(object);
     std::vector<OrderLine> lines;
-    for (const Field& entry : entries_up_to(fields.at("lines"), limits::max_purchase_lines)) {
+    for (const Field& entry : fields.at("lines").entries()) {
         const OrderLine line = read_order_line(entry);
         if (std::ranges::count(lines, line.item, &OrderLine::item) != 0) {
             throw entry.refusal("two lines have the same item_id: add their quantities");
@@ -280,13 +250,11 @@ ReleaseTickets read_ticket_release(const nlohmann::json& object) {
     ReleaseTickets release;
     constexpr std::array kinds{"held", "unpaid", "free"};
     const std::array flags{&release.held, &release.unpaid, &release.free};
-    for (const Field& entry : entries_up_to(fields.at("kinds"), kinds.size())) {
+    for (const Field& entry : fields.at("kinds").entries()) {
         *flags.at(read_code<std::size_t>(entry, kinds)) = true;
     }
     if (const auto field = fields.find("buyers")) {
-        for (const Field& entry : entries_up_to(*field, limits::max_changed_guests)) {
-            release.buyers.push_back(entry.person());
-        }
+        for (const Field& entry : field->entries()) release.buyers.push_back(entry.person());
     }
     return release;
 }

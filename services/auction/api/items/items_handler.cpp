@@ -209,8 +209,7 @@ class ItemsHandler : public SubjectHandler {
     Task<Response> place(const JSONRequest& request, PlaceOrder wanted, const ShowPurchase& show) {
         wanted.sale_id = sale_named(request);
         const Fields fields(request.object());
-        const auto pay_now = fields.find("pay_now");
-        const bool pays_now = pay_now && pay_now->flag();
+        const bool pays_now = fields.is_set("pay_now");
         if (!pays_now && fields.find("return_to")) {
             throw invalid_field("return_to", "return_to needs pay_now: true");
         }
@@ -303,8 +302,8 @@ class ItemsHandler : public SubjectHandler {
         ReleaseTickets release = read_ticket_release(request.object());
         release.sale_id = sale_named(request);
         release.notifies = asks_to_notify(request);
-        const auto preview = Fields(request.object()).find("preview");
-        if (preview && preview->flag()) return preview_release(release, caller.name());
+        if (Fields(request.object()).is_set("preview"))
+            return preview_release(release, caller.name());
         const auto show = [](JSONMembers& members, const Sale&, const Outcome& outcome) {
             members.number("seats", outcome.affected);
         };

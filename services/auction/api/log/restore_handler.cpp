@@ -17,23 +17,15 @@ namespace gavel::auction {
 namespace {
 
 FinishRestore read_restore_confirmation(const Fields& fields) {
-    const auto number_in = [](const Field& field, std::int64_t least, std::int64_t most) {
-        const std::int64_t number = field.whole_number();
-        if (number >= least && number <= most) return number;
-        throw field.refusal(field.name + " must be a whole number from " + std::to_string(least) +
-                            " to " + std::to_string(most));
-    };
     FinishRestore finish;
     if (const auto next = fields.find("next_number")) {
-        constexpr auto most = static_cast<std::int64_t>(limits::max_skipped_invoice_number);
-        finish.last_number = static_cast<std::uint64_t>(number_in(*next, 1, most) - 1);
+        finish.last_number = static_cast<std::uint64_t>(next->whole_number() - 1);
     }
     if (const auto seconds = fields.find("extend_seconds")) {
-        finish.extend_seconds = number_in(*seconds, 0, limits::max_extension_seconds);
+        finish.extend_seconds = seconds->whole_number();
     }
     if (const auto sends = fields.find("send_mails")) finish.sends_mails = sends->flag();
-    const auto are_entered = fields.find("desk_payments_entered");
-    finish.has_desk_payments = are_entered && are_entered->flag();
+    finish.has_desk_payments = fields.is_set("desk_payments_entered");
     return finish;
 }
 
@@ -123,8 +115,7 @@ class RestoreHandler : public SubjectHandler {
     Task<Response> confirm(JSONRequest request) {
         const Fields fields(request.object());
         const FinishRestore finish = read_restore_confirmation(fields);
-        const auto without_copy = fields.find("without_newer_copy");
-        const bool passes_over = without_copy && without_copy->flag();
+        const bool passes_over = fields.is_set("without_newer_copy");
         if (is_superseded(house_.live().book()) && house_.rules_version() < Command::rules_of_0_8) {
             co_return answer_for(SubmitError::old_node);
         }

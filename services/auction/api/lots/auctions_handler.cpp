@@ -10,6 +10,8 @@
 #include "services/auction/lot_json/create_input.h"
 #include "services/auction/lot_json/sale_input.h"
 #include "services/auction/rules/broken_rule.h"
+#include "services/contract/api/request_check.h"
+#include "services/contract/fields.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {
@@ -66,7 +68,6 @@ class AuctionsHandler : public SubjectHandler {
 
     void edit_auction(const JSONRequest& request, const Responder& respond) {
         const AuctionId id = auction_id_of(request);
-        check_edited_fields(request.object());
         EditAuction edit = read_edit(request.object());
         edit.auction_id = id;
         if (edit.kind) {
@@ -106,7 +107,7 @@ class AuctionsHandler : public SubjectHandler {
     }
 
     void extend_auctions(const JSONRequest& request, const Responder& respond) {
-        const std::int64_t seconds = read_seconds(request.object(), limits::max_extension_seconds);
+        const std::int64_t seconds = Fields(request.object()).at("seconds").whole_number();
         submitter_.submit(request, ExtendAuctions{seconds}, render_count("extended"), respond);
     }
 };

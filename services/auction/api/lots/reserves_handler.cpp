@@ -61,9 +61,7 @@ class ReservesHandler : public SubjectHandler {
         const CallingAccount caller = caller_of(request);
         require(AccessMode::accounts, Right::desk, caller, Relation::nobody);
         const Auction& lot = lot_of(request);
-        const std::string text(request.query("price").value_or(""));
-        const bool is_numeric = text.find_first_not_of("0123456789.") == std::string::npos;
-        const nlohmann::json price = is_numeric ? try_parse_json(text) : nlohmann::json();
+        const nlohmann::json price = try_parse_json(request.query("price").value_or(""));
         const ReserveWarning warning =
             reserve_warning(lot, Field{price, "price"}.money(), caller.role != Role::manager);
         if (warning == ReserveWarning::none) return JSONResponse(200, {{"warning", nullptr}});

@@ -18,11 +18,6 @@
 namespace gavel::auction {
 namespace {
 
-bool is_set(const nlohmann::json& object, const char* name) {
-    const auto field = Fields(object).find(name);
-    return field && field->flag();
-}
-
 // Gives the fields of a new lot the reserve and the consignor of the old one, unless they have
 // their own. A caller who may not read the reserve could find it from the refusals of her starting
 // bids.
@@ -75,12 +70,10 @@ class SettlementHandler : public SubjectHandler {
   private:
     Task<Response> offer_lot(JSONRequest request) {
         const AuctionId id = auction_id_of(request);
-        OfferLot offer{id, read_bidder(request.object()),
-                       read_seconds(request.object(), limits::max_lot_offer_seconds,
-                                    limits::lot_offer_seconds)};
+        OfferLot offer{id, read_bidder(request.object()), read_offer_seconds(request.object())};
         if (const auto price = Fields(request.object()).find("price")) offer.price = price->money();
-        offer.force = is_set(request.object(), "force") && can_refuse();
-        offer.sells_twice = is_set(request.object(), "sell_twice") && can_refuse();
+        offer.force = Fields(request.object()).is_set("force") && can_refuse();
+        offer.sells_twice = Fields(request.object()).is_set("sell_twice") && can_refuse();
         co_await recall_with_links(id, request, offer);
         co_return co_await submitter_.submit(request, offer,
                                              submitter_.render_auction(request, 200));
@@ -122,7 +115,8 @@ class SettlementHandler : public SubjectHandler {
         }
         CreateAuction create =
             sale == nullptr ? read_strictly(request, fields) : read_new_lot(fields, *sale);
-        create.sells_twice = is_set(request.object(), "sell_twice") && is_linked && can_refuse();
+        create.sells_twice =
+            Fields(request.object()).is_set("sell_twice") && is_linked && can_refuse();
         if (is_linked && can_refuse()) create.relists = id;
         co_return co_await submitter_.submit(request, std::move(create),
                                              submitter_.render_auction(request, 201));
@@ -139,8 +133,7 @@ class SettlementHandler : public SubjectHandler {
         if (const auto price = fields.find("price")) copy.price = price->money();
         if (const auto force = fields.find("force")) copy.force = force->flag();
         if (const auto offer = fields.find("offer"); offer && offer->flag()) {
-            copy.offer_seconds = read_seconds(request.object(), limits::max_lot_offer_seconds,
-                                              limits::lot_offer_seconds);
+            copy.offer_seconds = read_offer_seconds(request.object());
         } else if (fields.find("seconds")) {
             throw invalid_field("seconds", "seconds is allowed only with offer: true");
         }
@@ -162,7 +155,7 @@ class SettlementHandler : public SubjectHandler {
         const AuctionId id = auction_id_of(request);
         CorrectAuction correction = read_correction(request.object());
         correction.auction_id = id;
-        correction.sells_twice = is_set(request.object(), "sell_twice") && can_refuse();
+        correction.sells_twice = Fields(request.object()).is_set("sell_twice") && can_refuse();
         co_await recall_with_links(id, request, correction);
         co_return co_await submitter_.submit(request, std::move(correction),
                                              submitter_.render_auction(request, 200));

@@ -28,13 +28,6 @@ namespace {
 using nlohmann::json;
 using Place = SettlementIndex::Place;
 
-AuctionId read_auction_id(const Field& entry) {
-    if (entry.value.is_number_unsigned()) return entry.value.get<AuctionId>();
-    const auto id = parse_id(entry.value.is_string() ? entry.text() : "");
-    if (!id) throw entry.refusal("auctions must be a list of ids");
-    return *id;
-}
-
 // Sums have at least one decimal, as in "60.0".
 Currency any_currency() {
     return {"", 1};
@@ -306,16 +299,9 @@ std::string debts_without_lots(const AuctionBook& book, const std::optional<std:
 }  // namespace
 
 MarkSettlement read_marks(const json& object) {
-    const json ids = object.value("auctions", json());
-    const Field auctions{ids, "auctions"};
-    auctions.list(
-        1, limits::max_marked_auctions,
-        "auctions must be a list of 1 to " + std::to_string(limits::max_marked_auctions) + " ids");
-    MarkSettlement mark;
-    for (std::size_t i = 0; i < ids.size(); ++i) {
-        mark.auctions.push_back(read_auction_id(auctions.entry(i, "an auction")));
-    }
     const Fields fields(object);
+    MarkSettlement mark;
+    for (const Field& entry : fields.at("auctions").entries()) mark.auctions.push_back(entry.id());
     if (const auto paid = fields.find("paid")) mark.paid = paid->flag();
     if (const auto collected = fields.find("collected")) mark.collected = collected->flag();
     if (fields.find("bidder")) mark.bidder = normalize_name(read_bidder(object));
@@ -323,12 +309,9 @@ MarkSettlement read_marks(const json& object) {
     return mark;
 }
 
-std::int64_t read_seconds(const json& object, std::int64_t most, std::int64_t otherwise) {
-    const json seconds = object.value("seconds", json(otherwise));
-    const bool fits = seconds.is_number_integer() && seconds >= 1 && seconds <= most;
-    if (fits) return seconds.get<std::int64_t>();
-    throw invalid_field("seconds",
-                        "seconds must be a whole number from 1 to " + std::to_string(most));
+std::int64_t read_offer_seconds(const json& object) {
+    const auto seconds = Fields(object).find("seconds");
+    return seconds ? seconds->whole_number() : limits::lot_offer_seconds;
 }
 
 Place start_of(const SettlementQuery& query, const Auction* last) {

@@ -21,9 +21,8 @@ namespace gavel::auction {
 // perhaps `bidder`.
 MarkSettlement read_marks(const nlohmann::json& object);
 
-// The member `seconds`, from 1 to `most`. `otherwise`: its value if it is missing.
-std::int64_t read_seconds(const nlohmann::json& object, std::int64_t most,
-                          std::int64_t otherwise = 0);
+// How long an offer is valid: the member `seconds`, or its default.
+std::int64_t read_offer_seconds(const nlohmann::json& object);
 
 struct SettlementQuery {
     std::optional<std::string> bidder = {};  // only the lots that this bidder has won or can accept

@@ -19,11 +19,9 @@ SendAnnouncement read_announcement_request(const JSONRequest& request, bool is_p
     const Fields fields(request.object());
     SendAnnouncement wanted{parse_id(request.path_parameter("sale_id")).value_or(0),
                             read_code<SendAnnouncement::To>(fields.at("to"), groups)};
-    if (const auto subject = fields.find("subject")) {
-        wanted.subject = read_line(*subject, limits::max_announcement_subject_bytes);
-    }
+    if (const auto subject = fields.find("subject")) wanted.subject = subject->line();
     if (const auto text = fields.find("text")) {
-        wanted.text = text->text(limits::max_announcement_text_bytes);
+        wanted.text = text->text();
         std::erase_if(wanted.text,
                       [](unsigned char c) { return c < ' ' && c != '\n' && c != '\t'; });
     }
@@ -64,8 +62,7 @@ class AnnouncementsHandler : public SubjectHandler {
     Task<Response> announce(JSONRequest request) {
         require_caught_up(house_);
         require(AccessMode::accounts, Right::operate, caller_of(request), Relation::nobody);
-        const auto preview = Fields(request.object()).find("preview");
-        const bool is_preview = preview && preview->flag();
+        const bool is_preview = Fields(request.object()).is_set("preview");
         const SendAnnouncement wanted = read_announcement_request(request, is_preview);
         co_await people_.require_complete();
         const LedgerRead read = co_await read_sale(house_, wanted.sale_id);

@@ -46,8 +46,8 @@ void read_provider_fields(const Fields& fields, const Currency& currency, Record
     if (payment.is_credit && payment.units < 0)
         throw invalid_field("credit", "credit needs an amount above 0");
     if (const auto id = fields.find("provider_id")) {
-        payment.provider_id = id->text(limits::max_provider_id_bytes);
-        if (payment.provider_id.empty() || normalize_name(id->text()) != id->text()) {
+        payment.provider_id = id->text();
+        if (normalize_name(id->text()) != id->text()) {
             throw invalid_field(
                 "provider_id",
                 "provider_id must be one line of text without leading or trailing spaces");
@@ -64,15 +64,7 @@ void read_hand_over(const Fields& fields, RecordPayment& payment) {
     const auto lots = fields.find("collected");
     if (!lots) return;
     if (payment.is_payout) throw lots->refusal("collected is allowed only on a buyer's invoice");
-    const std::string rule = "collected must be a list of at most " +
-                             std::to_string(limits::max_marked_auctions) + " ids of lots";
-    const nlohmann::json& ids = lots->list(0, limits::max_marked_auctions, rule);
-    for (std::size_t i = 0; i < ids.size(); ++i) {
-        const auto id =
-            parse_id(ids[i].is_string() ? ids[i].get<std::string>() : json_text(ids[i]));
-        if (!id) throw lots->entry(i, "").refusal(rule);
-        payment.collected.insert(*id);
-    }
+    for (const Field& entry : lots->entries()) payment.collected.insert(entry.id());
 }
 
 void read_received_day(const Fields& fields, const std::string& zone, std::int64_t unix_us,
@@ -106,15 +98,11 @@ void read_joint_parts(const Fields& fields, const FindBuyer& find_buyer, RecordP
     }
     const auto others = find_for_income(fields, "other_invoices", payment);
     if (!others) return;
-    others->list(0, limits::max_other_invoices,
-                 "other_invoices must be a list of at most " +
-                     std::to_string(limits::max_other_invoices) + " entries");
     if (!others->value.empty() && fields.find("provider_id")) {
         throw invalid_field("other_invoices",
                             "a provider_id belongs to one invoice: leave out other_invoices");
     }
-    for (std::size_t i = 0; i < others->value.size(); ++i) {
-        const Field entry = others->entry(i, entry_path(others->path, i));
+    for (const Field& entry : others->entries()) {
         payment.others.push_back(read_other_invoice(entry, find_buyer));
     }
 }

@@ -19,11 +19,11 @@ static_assert(screen_names.size() == static_cast<std::size_t>(ScreenChoice::Show
 Sponsor read_sponsor(const Field& field) {
     const Fields fields(field);
     const Field name = fields.at("name");
-    Sponsor sponsor{read_line(name, limits::max_sponsor_name_bytes)};
+    Sponsor sponsor{name.line()};
     if (sponsor.name.empty()) throw name.refusal(name.name + " is required");
     if (const auto logo = fields.find("logo")) sponsor.logo = read_image_hash(*logo);
     if (const auto url = fields.find("url")) {
-        sponsor.url = url->text(limits::max_sponsor_url_bytes);
+        sponsor.url = url->text();
         if (!sponsor.url.empty() && !is_link(sponsor.url)) {
             throw url->refusal(url->name +
                                " must begin with https://, http:// or mailto:, and have no blanks");
@@ -35,12 +35,8 @@ Sponsor read_sponsor(const Field& field) {
 }  // namespace
 
 std::vector<Sponsor> read_sponsors(const Field& field) {
-    field.list(0, limits::max_sponsors,
-               "sponsors must be a list of at most " + std::to_string(limits::max_sponsors));
     std::vector<Sponsor> sponsors;
-    for (std::size_t i = 0; i < field.value.size(); ++i) {
-        sponsors.push_back(read_sponsor(field.entry(i, "sponsor " + std::to_string(i + 1))));
-    }
+    for (const Field& entry : field.entries()) sponsors.push_back(read_sponsor(entry));
     return sponsors;
 }
 

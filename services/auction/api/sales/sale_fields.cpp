@@ -30,45 +30,22 @@ using nlohmann::json;
 
 // ---- Reading a value ---------------------------------------------------------------------------
 
-template <std::size_t MaxBytes>
-std::string text_up_to(const Field& field) {
-    return field.text(MaxBytes);
-}
-
-template <std::size_t MaxBytes>
-std::string line_up_to(const Field& field) {
-    return read_line(field, MaxBytes);
+const std::string& read_sale_text(const Field& field) {
+    return field.text();
 }
 
 std::int64_t read_positive_units(const Field& field) {
     return field.money().units;
 }
 
-std::int64_t read_sale_interval(const Field& field) {
-    const std::int64_t seconds = field.whole_number();
-    if (seconds >= 0 && seconds <= limits::max_interval_seconds) return seconds;
-    throw field.refusal("interval_seconds must be from 0 to " +
-                        std::to_string(limits::max_interval_seconds));
-}
-
-std::int64_t read_capacity(const Field& field) {
-    const std::int64_t seats = field.whole_number();
-    if (seats >= 1 && seats <= limits::max_seats_of_sale) return seats;
-    throw field.refusal("capacity must be from 1 to " + std::to_string(limits::max_seats_of_sale));
-}
-
 SeatQuestion read_seat_question(const Field& field) {
     const Fields fields(field);
-    SeatQuestion question{read_line(fields.at("text"), limits::max_seat_question_bytes)};
+    SeatQuestion question{fields.at("text").line()};
     if (question.text.empty()) throw fields.refusal("text", "text of seat_question is required");
     const auto choices = fields.find("choices");
     if (!choices) return question;
-    choices->list(0, limits::max_seat_choices,
-                  choices->name + " must be a list of at most " +
-                      std::to_string(limits::max_seat_choices) + " texts");
-    for (std::size_t i = 0; i < choices->value.size(); ++i) {
-        const Field entry = choices->entry(i, "a choice of seat_question");
-        std::string choice = read_line(entry, limits::max_seat_choice_bytes);
+    for (const Field& entry : choices->entries("a choice of seat_question")) {
+        std::string choice = entry.line();
         if (choice.empty()) throw entry.refusal(entry.name + " is empty");
         if (std::ranges::count(question.choices, choice) != 0) {
             throw entry.refusal(entry.name + " occurs twice");
@@ -80,7 +57,7 @@ SeatQuestion read_seat_question(const Field& field) {
 
 // The dashboard shows this URL as a link, so only http and https are allowed.
 std::string read_video_url(const Field& field) {
-    const std::string& url = field.text(limits::max_video_url_bytes);
+    const std::string& url = field.text();
     const auto is_blank = [](unsigned char c) { return c <= ' '; };
     const bool is_link = (url.starts_with("https://") || url.starts_with("http://")) &&
                          !url.ends_with("://") && std::none_of(url.begin(), url.end(), is_blank);
@@ -91,7 +68,6 @@ std::string read_video_url(const Field& field) {
 // Validates the defaults by reading them as the rules of a lot. If no currency is given, CLF is
 // used, whose four decimals can express any step.
 std::string read_defaults(const Field& field, const std::optional<Currency>& currency) {
-    if (const auto live = Fields(field).find("live")) live->flag();
     json lot = field.value;
     lot["currency"] = currency ? currency->code : "CLF";
     if (lot.contains("buy_now_policy")) lot["buy_now_price"] = 2;
@@ -103,8 +79,8 @@ std::string read_defaults(const Field& field, const std::optional<Currency>& cur
                             error.status_and_code());
     }
     std::string text = field.value.empty() ? "" : json_text(field.value);
-    if (text.size() <= limits::max_terms_bytes) return text;
-    throw field.refusal("defaults are longer than " + std::to_string(limits::max_terms_bytes) +
+    if (text.size() <= limits::max_defaults_bytes) return text;
+    throw field.refusal("defaults are longer than " + std::to_string(limits::max_defaults_bytes) +
                         " bytes");
 }
 
@@ -118,7 +94,7 @@ void take_or_reset(const Fields& fields, const char* name, EditSale& edit) {
 
 void take_sale_name(const Fields& fields, const char* name, EditSale& edit) {
     const Field field = fields.at(name);
-    const std::string text = normalize_name(field.text(limits::max_sale_name_bytes));
+    const std::string text = field.line();
     if (text.empty()) throw field.refusal("name is required");
     edit.name = text;
 }
@@ -294,9 +270,6 @@ struct SaleField {
     Take take = nullptr;
     // The smallest response that has the member.
     SaleExtent shown_from = SaleExtent::in_list;
-    // If a request has several unusable fields, the first one in the list is reported, except that
-    // this field is checked before the one with this name. A new field does not need it.
-    std::string_view checked_before = {};
 };
 
 template <auto Member, auto Write>
@@ -309,9 +282,8 @@ constexpr SaleField resettable(const char* name) {
     return sale_field<Member, Write>(name, take_or_reset<Edited, Read>);
 }
 
-constexpr SaleField not_in_lists(SaleField row, std::string_view checked_before = {}) {
+constexpr SaleField not_in_lists(SaleField row) {
     row.shown_from = SaleExtent::whole;
-    row.checked_before = checked_before;
     return row;
 }
 
@@ -320,22 +292,22 @@ constexpr SaleField not_in_lists(SaleField row, std::string_view checked_before 
 constexpr std::array all_sale_fields{
     sale_field<&SaleDetails::name, &SaleWriter::text>("name", take_sale_name),
     sale_field<&SaleDetails::currency, &SaleWriter::currency_code>("currency", take_sale_currency),
-    resettable<&SaleDetails::time_zone, &EditSale::time_zone,
-               text_up_to<limits::max_sale_name_bytes>, &SaleWriter::text_or_null>("time_zone"),
+    resettable<&SaleDetails::time_zone, &EditSale::time_zone, read_sale_text,
+               &SaleWriter::text_or_null>("time_zone"),
     resettable<&SaleDetails::opens_at_us, &EditSale::opens_at_us, &Field::time_us,
                &SaleWriter::time_or_null>("opens_at"),
     resettable<&SaleDetails::closes_at_us, &EditSale::closes_at_us, &Field::time_us,
                &SaleWriter::time_or_null>("closes_at"),
-    resettable<&SaleDetails::interval_seconds, &EditSale::interval_seconds, read_sale_interval,
+    resettable<&SaleDetails::interval_seconds, &EditSale::interval_seconds, &Field::whole_number,
                &SaleWriter::number>("interval_seconds"),
     sale_field<&SaleDetails::is_listed, &SaleWriter::flag>("listed", take_listed),
     // Only read_new_sale() reads this field.
     sale_field<&SaleDetails::is_rehearsal, &SaleWriter::flag>("rehearsal", nullptr),
     sale_field<&SaleDetails::defaults, &SaleWriter::rendered_object>("defaults", take_defaults),
     resettable<&SaleDetails::fees, &EditSale::fees, read_fees, &SaleWriter::fees>("fees"),
-    not_in_lists(resettable<&SaleDetails::terms, &EditSale::terms,
-                            text_up_to<limits::max_terms_bytes>, &SaleWriter::text>("terms"),
-                 "fees"),
+    not_in_lists(
+        resettable<&SaleDetails::terms, &EditSale::terms, read_sale_text, &SaleWriter::text>(
+            "terms")),
     SaleField{"", write_progress},
     resettable<&SaleDetails::video_url, &EditSale::video_url, read_video_url,
                &SaleWriter::text_or_null>("video_url"),
@@ -345,7 +317,7 @@ constexpr std::array all_sale_fields{
                &SaleWriter::money_if_set>("card_limit"),
     resettable<&SaleDetails::offers_delivery, &EditSale::offers_delivery, &Field::flag,
                &SaleWriter::flag_if_set>("delivery"),
-    resettable<&SaleDetails::capacity, &EditSale::capacity, read_capacity,
+    resettable<&SaleDetails::capacity, &EditSale::capacity, &Field::whole_number,
                &SaleWriter::number_if_set>("capacity"),
     SaleField{"seats_left", write_seats_left},
     SaleField{"", write_ticket_offer},
@@ -360,8 +332,8 @@ constexpr std::array all_sale_fields{
     SaleField{"raised", write_raised},
     resettable<&Announcement::cover, &EditSale::cover, read_image_hash, &SaleWriter::image_or_null>(
         "cover"),
-    resettable<&Announcement::place, &EditSale::place, line_up_to<limits::max_place_bytes>,
-               &SaleWriter::text_or_null>("place"),
+    resettable<&Announcement::place, &EditSale::place, &Field::line, &SaleWriter::text_or_null>(
+        "place"),
     resettable<&Announcement::starts_at_us, &EditSale::starts_at_us, &Field::time_us,
                &SaleWriter::time_or_null>("starts_at"),
     resettable<&SaleDetails::ends_at_us, &EditSale::ends_at_us, &Field::time_us,
@@ -371,10 +343,8 @@ constexpr std::array all_sale_fields{
     resettable<&SaleDetails::shows_total, &EditSale::shows_total, &Field::flag,
                &SaleWriter::flag_if_set>("show_total"),
     SaleField{"has_description", write_has_description},
-    not_in_lists(
-        resettable<&Announcement::description, &EditSale::description,
-                   text_up_to<limits::max_description_bytes>, &SaleWriter::text>("description"),
-        "cover"),
+    not_in_lists(resettable<&Announcement::description, &EditSale::description, read_sale_text,
+                            &SaleWriter::text>("description")),
     not_in_lists(resettable<&Announcement::sponsors, &EditSale::sponsors, read_sponsors,
                             &SaleWriter::sponsors>("sponsors")),
     not_in_lists({"screen", write_screen}),
@@ -384,15 +354,8 @@ constexpr std::array all_sale_fields{
 EditSale read_sale_fields(const json& object) {
     const Fields fields(object);
     EditSale edit;
-    const auto take = [&](const SaleField& row) {
-        if (object.contains(row.name)) row.take(fields, row.name, edit);
-    };
     for (const SaleField& row : all_sale_fields) {
-        if (row.take == nullptr || !row.checked_before.empty()) continue;
-        for (const SaleField& earlier : all_sale_fields) {
-            if (earlier.checked_before == row.name) take(earlier);
-        }
-        take(row);
+        if (row.take != nullptr && object.contains(row.name)) row.take(fields, row.name, edit);
     }
     return edit;
 }
@@ -411,16 +374,12 @@ void keep_omitted(json& edit, const char* name, const std::string& in_force) {
 }  // namespace
 
 CreateSale read_new_sale(const json& object) {
-    const EditSale given = read_sale_fields(object);
-    if (!given.name) throw invalid_field("name", "name is required");
-    if (!given.currency) throw invalid_field("currency", "currency is required");
-    SaleDetails details = sale_after(given, {});
-    if (const auto field = Fields(object).find("rehearsal")) details.is_rehearsal = field->flag();
+    SaleDetails details = sale_after(read_sale_fields(object), {});
+    details.is_rehearsal = Fields(object).is_set("rehearsal");
     return {std::move(details)};
 }
 
 EditSale read_sale_edit(json object, const Sale* sale) {
-    if (object.empty()) throw bad_request("give at least one field of the sale");
     if (sale != nullptr) {
         std::string fees;
         append_fees(fees, sale->details.fees, sale->details.currency, true);

@@ -232,7 +232,7 @@ class SalesHandler : public SubjectHandler {
         if (missing != SubmitError::none) return respond(answer_for(missing));
         const Sale* const sale = sales().find(id);
         std::string terms = sale == nullptr ? "" : sale->details.terms;
-        if (const auto shown = fields.find("terms")) terms = shown->text(limits::max_terms_bytes);
+        if (const auto shown = fields.find("terms")) terms = shown->text();
         submitter_.submit(
             request,
             AcceptTerms{id, read_bidder(request.object(), request.caller()), sha256_of({terms})},

@@ -1,5 +1,6 @@
 #include "services/auction/api/tickets/seat_input.h"
 
+#include <functional>
 #include <string_view>
 
 #include "common/base/text.h"
@@ -19,32 +20,15 @@ SeatId read_seat_id(const Field& field) {
     throw field.refusal(field.name + " must be the id of a seat, as in 12-1");
 }
 
-std::vector<Field> seat_entries(const Field& field) {
-    field.list(0, limits::max_changed_seats,
-               field.name + " must be a list of at most " +
-                   std::to_string(limits::max_changed_seats) + " entries");
-    std::vector<Field> entries;
-    for (std::size_t i = 0; i < field.value.size(); ++i) {
-        entries.push_back(field.entry(i, entry_path(field.path, i)));
-    }
-    return entries;
-}
-
-template <std::size_t MaxBytes>
-std::string read_seat_text(const Field& field) {
-    const nlohmann::json line = normalize_input(field.text());
-    return Field{line, field.name, field.path}.text(MaxBytes);
-}
-
 }  // namespace
 
 SeatEdits read_seat_edits(SaleId sale, const nlohmann::json& object) {
     SeatEdits edits{{sale}};
-    for (const Field& entry : seat_entries(Fields(object).at("seats"))) {
+    for (const Field& entry : Fields(object).at("seats").entries()) {
         const Fields fields(entry);
         SeatTexts& texts = edits.texts.emplace_back(SeatTexts{read_seat_id(fields.at("id"))});
-        fields.take("name", texts.name, read_seat_text<limits::max_seat_name_bytes>);
-        fields.take("answer", texts.answer, read_seat_text<limits::max_seat_answer_bytes>);
+        fields.take("name", texts.name, std::mem_fn(&Field::line));
+        fields.take("answer", texts.answer, std::mem_fn(&Field::line));
         SeatChange change;
         if (texts.name) change.is_named = !texts.name->empty();
         if (const auto arrived = fields.find("arrived")) change.has_arrived = arrived->flag();
@@ -53,7 +37,6 @@ SeatEdits read_seat_edits(SaleId sale, const nlohmann::json& object) {
             throw fields.refusal("id", entry.name + " repeats an earlier seat");
         }
     }
-    if (edits.texts.empty()) throw invalid_field("seats", "seats needs at least one entry");
     return edits;
 }
 
@@ -65,8 +48,8 @@ RecordArrival read_arrival(SaleId sale, const nlohmann::json& object) {
         arrival.account = fields.at("account").account();
     }
     if (object.contains("limit")) arrival.limit_units = read_limit_units(object["limit"]);
-    if (const auto again = fields.find("again")) arrival.may_repeat = again->flag();
-    if (const auto undo = fields.find("undo")) arrival.is_undo = undo->flag();
+    arrival.may_repeat = fields.is_set("again");
+    arrival.is_undo = fields.is_set("undo");
     if (arrival.is_undo && arrival.limit_units) {
         throw invalid_field("limit", "an undo changes no limit: leave out limit");
     }
@@ -75,7 +58,7 @@ RecordArrival read_arrival(SaleId sale, const nlohmann::json& object) {
 
 std::set<SeatId> read_seat_ids(const Field& list) {
     std::set<SeatId> ids;
-    for (const Field& entry : seat_entries(list)) {
+    for (const Field& entry : list.entries()) {
         if (ids.insert(read_seat_id(entry)).second) continue;
         throw entry.refusal(entry.name + " repeats an earlier seat");
     }

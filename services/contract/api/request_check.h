@@ -12,8 +12,8 @@
 #include "common/http/response.h"
 #include "services/contract/api/operation.h"
 
-// Compares the field names and query parameters of a request with those of its operation
-// (docs/api/api.md#unknown-fields).
+// Checks the body and the query of a request against its operation (docs/api/api.md#unknown-fields,
+// and #types-and-limits-of-values).
 
 namespace gavel::api {
 
@@ -34,10 +34,15 @@ std::span<const std::string_view> deciding_fields();
 // `body` is the operation's body, which the request may carry inside its own.
 bool is_lenient(const Operation& operation, const JSONRequest& request, const nlohmann::json* body);
 
-// Throws HTTPError 400 for an unknown name. If the request is_lenient(), returns the first few
-// instead.
-std::vector<Ignored> check_names(const Operation& operation, const JSONRequest& request,
-                                 Checked checked = Checked::query_and_body);
+// Throws HTTPError 400 for an unknown name, and then for a value that its schema does not allow. If
+// the request is_lenient(), returns the first few unknown names instead. The values in the bodies
+// of the earlier platforms' operations are left to their readers, which have coercions and errors
+// of their own.
+std::vector<Ignored> check_request(const Operation& operation, const JSONRequest& request,
+                                   Checked checked = Checked::query_and_body);
+
+// Throws HTTPError 400 for a query parameter that is missing or has an unusable value.
+void check_query_values(const Operation& operation, const JSONRequest& request);
 
 // The refusal of a member of the object at `object_path`. `of_object` follows the member's name in
 // the message, as in " of fees".

@@ -1,4 +1,4 @@
-#include "services/contract/api/unknown_names.h"
+#include "services/contract/api/request_check.h"
 
 #include <doctest/doctest.h>
 
@@ -16,8 +16,8 @@ std::string verdict_on(std::string_view pattern, const std::string& body,
                        const std::string& query = "", const Headers& headers = {}) {
     try {
         Headers warned;
-        add_warnings(warned, check_names(operation_at("POST", pattern),
-                                         JSONRequest("POST", "/" + query, body, headers)));
+        add_warnings(warned, check_request(operation_at("POST", pattern),
+                                           JSONRequest("POST", "/" + query, body, headers)));
         return std::string(warned.find(warning_header).value_or(""));
     } catch (const HTTPError& error) {
         return "refused " + std::string(error.headers().find(param_header).value_or(""));

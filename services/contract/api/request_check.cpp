@@ -1,8 +1,9 @@
-#include "services/contract/api/unknown_names.h"
+#include "services/contract/api/request_check.h"
 
 #include <algorithm>
 #include <cstddef>
 #include <nlohmann/json.hpp>
+#include <ranges>
 #include <utility>
 
 #include "common/http/invalid_field.h"
@@ -42,18 +43,17 @@ std::string as_token(std::string path) {
 }
 
 // The depth of the recursion is that of the operation's schema.
-bool has_deciding_field(const nlohmann::json& value, const ObjectNames& known) {
-    if (value.is_array()) {
+bool has_deciding_field(const nlohmann::json& value, const Schema& known) {
+    if (value.is_array() && known.entry != nullptr) {
         return std::ranges::any_of(value, [&known](const nlohmann::json& entry) {
-            return entry.is_object() && has_deciding_field(entry, known);
+            return has_deciding_field(entry, *known.entry);
         });
     }
     for (std::size_t i = 0; value.is_object() && i < known.names.size(); ++i) {
         const auto member = value.find(known.names[i]);
         if (member == value.end() || member->is_null() || *member == false) continue;
         if (std::ranges::count(deciding_fields(), known.names[i]) > 0) return true;
-        if (known.values[i] != nullptr && has_deciding_field(*member, *known.values[i]))
-            return true;
+        if (has_deciding_field(*member, *known.values[i])) return true;
     }
     return false;
 }
@@ -99,13 +99,11 @@ class NameCheck {
     }
 
     // The depth of the recursion is that of the operation's schema.
-    void check_object(const nlohmann::json& object, const ObjectNames& known,
-                      const std::string& path) {
+    void check_object(const nlohmann::json& object, const Schema& known, const std::string& path) {
         for (auto member = object.begin(); member != object.end(); ++member) {
-            const auto found = std::ranges::find(known.names, member.key());
-            if (found != known.names.end()) {
-                const auto* const inner = known.values[found - known.names.begin()];
-                if (inner != nullptr) check_value(*member, *inner, member_path(path, member.key()));
+            if (const Schema* const inner = known.find(member.key())) {
+                if (member->is_structured())
+                    check_inner(*member, *inner, member_path(path, member.key()));
             } else if (is_strict()) {
                 refuse(member.key(), path, known.names);
             } else {
@@ -131,11 +129,11 @@ class NameCheck {
                             path + ": " + refusal_of_name(shown_name(name), "field", name, known));
     }
 
-    void check_value(const nlohmann::json& value, const ObjectNames& known,
-                     const std::string& path) {
-        if (value.is_object()) check_object(value, known, path);
-        for (std::size_t i = 0; value.is_array() && i < value.size(); ++i) {
-            if (value[i].is_object()) check_object(value[i], known, entry_path(path, i));
+    void check_inner(const nlohmann::json& value, const Schema& known, const std::string& path) {
+        if (value.is_object() && known.is_closed) check_object(value, known, path);
+        for (std::size_t i = 0; value.is_array() && known.entry != nullptr && i < value.size();
+             ++i) {
+            if (value[i].is_structured()) check_inner(value[i], *known.entry, entry_path(path, i));
         }
     }
 
@@ -169,11 +167,13 @@ bool is_lenient(const Operation& operation, const JSONRequest& request,
            (body == nullptr || !has_deciding_field(*body, *operation.body));
 }
 
-std::vector<Ignored> check_names(const Operation& operation, const JSONRequest& request,
-                                 Checked checked) {
+std::vector<Ignored> check_request(const Operation& operation, const JSONRequest& request,
+                                   Checked checked) {
     const auto mark = checked == Checked::body ? std::string::npos : request.target().find('?');
     const bool checks_body = checked != Checked::query && operation.body != nullptr;
-    if (operation.is_foreign || (mark == std::string::npos && !checks_body)) return {};
+    const bool checks_query = checked != Checked::body && operation.parameters != nullptr;
+    if (operation.is_foreign || (mark == std::string::npos && !checks_body && !checks_query))
+        return {};
     NameCheck check(operation, request);
     if (const auto* const object = checks_body ? body_of(operation, request) : nullptr) {
         check.check_object(*object, *operation.body, "");
@@ -181,7 +181,22 @@ std::vector<Ignored> check_names(const Operation& operation, const JSONRequest& 
     if (mark != std::string::npos) {
         check.check_query(std::string_view(request.target()).substr(mark + 1));
     }
+    if (checks_body && !operation.ignores_unknown_fields)
+        check_value(*operation.body, request.object());
+    if (checks_query) check_query_values(operation, request);
     return check.take_ignored();
+}
+
+void check_query_values(const Operation& operation, const JSONRequest& request) {
+    const Schema* const query = operation.parameters;
+    if (query == nullptr || operation.is_foreign) return;
+    for (const auto [name, schema] : std::views::zip(query->names, query->values)) {
+        if (const auto text = request.query(name)) {
+            check_parameter(*schema, *text, name);
+        } else if (std::ranges::contains(query->required, name)) {
+            throw invalid_field(name, std::string(name) + " is required");
+        }
+    }
 }
 
 HTTPError unknown_field(std::string_view name, std::string_view object_path,
