@@ -31,6 +31,7 @@ gavel_fuzz_target(http_framing LINKS gavel_http_client gavel_http_server)
 gavel_fuzz_target(routes
   LINKS gavel_gateway gavel_auction gavel_bidding gavel_history gavel_notifier gavel_accounts
         gavel_host)
+gavel_fuzz_target(api_request LINKS gavel_contract)
 gavel_fuzz_target(bid_receipt LINKS gavel_auction_proofs)
 gavel_fuzz_target(feed_page LINKS gavel_contract)
 gavel_fuzz_target(image_file LINKS gavel_auction_attachments gavel_host)

@@ -1,5 +1,5 @@
 # The checks of the scripts and of CI fail when they should.
-foreach(name api_routes campaigns configure lint mutants outcome_codes page_types results texts toolchain)
+foreach(name api_generators api_routes campaigns configure lint mutants outcome_codes page_types results texts toolchain)
   gavel_test(scripts_${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
   set_tests_properties(scripts_${name} PROPERTIES LABELS lint TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
