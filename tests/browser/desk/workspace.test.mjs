@@ -220,7 +220,7 @@ test('the report begins with its result, and lists each clerk’s payments', OPT
 
   const { text } = await ada.downloadFromMenu('All payments (CSV)');
   const lines = text.trim().split('\r\n');
-  assert.match(lines[2], /^Cash,"'=Cleo .*",Ann Nair \(Paddle 107\),Refund,-180,GBP,,$/);
+  assert.match(lines[2], /^Cash,"'=Cleo [^"]*",.*,Ann Nair \(Paddle 107\),Refund,-180,GBP,,$/);
   assert.deepEqual(lines.slice(-4).map((line) => line.replace(/,+$/, '')), [
     `Cash,"'${ofCleo}",3,240.1,180,0,60.1`, `Cash,${olga},1,0.2,0,0,0.2`,
     `Cheque,${olga},1,180,0,0,180`, 'Total,,5,420.3,180,0,240.3',
