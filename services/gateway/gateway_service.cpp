@@ -39,34 +39,35 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
                clients.watched.own_node, &writes_.bid_failures()}),
       audit_(loop_, clients.accounts),
       lookup_(clients.auctions),
-      gate_(host, lookup_, writes_, clients.access, clients.cluster_secret),
-      go_(gate_, loop_, view_, writes_, clients.history, audit_),
+      gate_(std::make_unique<RouteGate>(host, lookup_, writes_, clients.access,
+                                        clients.cluster_secret)),
+      go_(*gate_, loop_, view_, writes_, clients.history, audit_),
       operator_link_({host, clients.auctions, clients.public_url,
                       clients.secrets_dir.empty() ? "" : clients.secrets_dir + "/operator-link",
                       clients.start_lines, clients.setup.cluster_secret, clients.setup.announce}),
       setup_sessions_({host, clients.auctions, clients.setup.cluster_secret,
                        clients.setup.other_secret, clients.secrets_dir + "/setup-sessions"}),
       people_(clients.auctions, clients.accounts),
-      sign_in_(gate_, {host, people_, writes_, lookup_, operator_link_, setup_sessions_,
-                       clients.access, clients.public_url}),
-      accounts_(gate_, {host, clients.auctions, people_, sign_in_, writes_, clients.public_url}),
-      credentials_(gate_, {host, clients.auctions, writes_, lookup_, clients.public_url}),
+      sign_in_(*gate_, {host, people_, writes_, lookup_, operator_link_, setup_sessions_,
+                        clients.access, clients.public_url}),
+      accounts_(*gate_, {host, clients.auctions, people_, sign_in_, writes_, clients.public_url}),
+      credentials_(*gate_, {host, clients.auctions, writes_, lookup_, clients.public_url}),
       converter_(host.make_thread("jpeg", {.background = true})),
-      images_(gate_, loop_, clients.auctions, writes_, *converter_),
+      images_(*gate_, loop_, clients.auctions, writes_, *converter_),
       activity_(host, view_, hub_),
-      settlement_(gate_, loop_, clients.auctions, people_),
-      relay_(gate_, clients.auctions, clients_.listed, view_, writes_),
-      invoices_(gate_, view_, writes_, relay_),
-      sales_(gate_, {host, relay_, clients.auctions, clients.public_url, clients.is_url_set}),
-      history_(gate_, {relay_, clients.auctions, clients.history, writes_}),
-      mails_(gate_, {relay_, people_}),
-      auctions_(gate_, loop_, view_, writes_, relay_, activity_),
-      stream_(gate_, view_, hub_, lookup_, clients.access),
-      house_(gate_, {loop_, clients.auctions, view_, writes_, health_, status_, activity_,
-                     [this] { return readiness(); }, clients.public_url}),
-      setup_(gate_, {host, clients_.setup, setup_sessions_, clients.public_url}),
-      webhooks_(gate_, host, relay_),
-      withdrawals_(gate_, router(), writes_),
+      settlement_(*gate_, loop_, clients.auctions, people_),
+      relay_(*gate_, clients.auctions, clients_.listed, view_, writes_),
+      invoices_(*gate_, view_, writes_, relay_),
+      sales_(*gate_, {host, relay_, clients.auctions, clients.public_url, clients.is_url_set}),
+      history_(*gate_, {relay_, clients.auctions, clients.history, writes_}),
+      mails_(*gate_, {relay_, people_}),
+      auctions_(*gate_, loop_, view_, writes_, relay_, activity_),
+      stream_(*gate_, view_, hub_, lookup_, clients.access),
+      house_(*gate_, {loop_, clients.auctions, view_, writes_, health_, status_, activity_,
+                      [this] { return readiness(); }, clients.public_url}),
+      setup_(*gate_, {host, clients_.setup, setup_sessions_, clients.public_url}),
+      webhooks_(*gate_, host, relay_),
+      withdrawals_(*gate_, router(), writes_),
       bidding_probe_(loop_, limits::probe_timeout_ms, [&auctions = clients.auctions] {
           return std::vector<SharedProbe::Target>{{&auctions}};
       }) {
@@ -79,6 +80,11 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
     relay_.forward_all_but(router());
     router().include(relay_.router());
     view_.when_log_lost([this] { writes_.forget_acknowledged(); });
+}
+
+// The gate owns the tasks of the handlers, and none of them may resume once a handler is gone.
+GatewayService::~GatewayService() {
+    gate_.reset();
 }
 
 Response GatewayService::readiness() const {

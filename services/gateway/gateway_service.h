@@ -87,6 +87,7 @@ class GatewayService : public JSONRequestHandler {
         ClusterStatus::Nodes nodes = [] { return std::vector<ClusterStatus::Node>(); },
         std::function<bool()> has_replicas = [] { return false; },
         std::size_t max_subscribers = limits::max_subscribers);
+    ~GatewayService() override;
 
     // Begins to follow the auction service's feed, and prints a sign-in link if there is no
     // operator.
@@ -125,7 +126,7 @@ class GatewayService : public JSONRequestHandler {
     HealthWatch health_;
     mutable AuditQueue audit_;  // handle(), which is const, records requests
     AccountLookup lookup_;
-    RouteGate gate_;
+    std::unique_ptr<RouteGate> gate_;
     GoDialectHandler go_;
     OperatorLink operator_link_;
     SetupSessions setup_sessions_;
