@@ -20,7 +20,7 @@ BY_HANDLER = "x-checked-by-handler"
 # These keywords demand nothing.
 NOTES = {"description", "examples", "default", "format", "x-expected", BY_HANDLER}
 NUMBER_KEYWORDS = {"minimum", "exclusiveMinimum", "maximum"}
-KEYWORDS = {
+KEYWORDS: dict[str, set[str]] = {
     "null": set(),
     "boolean": set(),
     "integer": NUMBER_KEYWORDS,
@@ -223,7 +223,8 @@ class Tables:
         return "&" + self._constant(f"constexpr Schema @{{{text}}};")
 
     def _body(self, method: str, operation: Object) -> str:
-        content = object_in(resolved(self._document, object_in(operation, "requestBody")), "content")
+        body = resolved(self._document, object_in(operation, "requestBody"))
+        content = object_in(body, "content")
         if method == "GET" or (content and "application/json" not in content):
             return "nullptr"
         schema = object_in(object_in(content, "application/json"), "schema")

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """The server agrees with the types and limits that /openapi.json states for each request.
 
-The tests follow the document, so they cover a new field without a change. The seed selects the wrong
-types, the characters, and the distances from a bound."""
+The tests follow the document, so they cover a new field without a change. The seed selects the
+wrong types, the characters, and the distances from a bound."""
 
 from __future__ import annotations
 
