@@ -30,10 +30,14 @@ OF_TYPE: dict[str, object] = {"boolean": True, "integer": 7, "number": 7.5, "str
 # What the Python platform converts (docs/api/python-platform.md).
 COERCED = {("POST /api/auctions", "name"): ("integer", "number"),
            ("POST /api/auctions", "duration_seconds"): ("number",)}
-# A value at such a bound has the right type and size, but breaks a rule. Each entry has a pattern
-# of the operation and the field, and one of the message.
-RULES = (
-)
+# A value at a bound has the right type and size, but can break a rule about other fields, the state
+# or its content. These are parts of such messages.
+OTHER_RULES = re.compile("|".join((
+    "is not a known field", "only for a lot of a sale", "allowed only", "not allowed in a link",
+    r" needs \w+", "not both", "give paddle for one", "is a part of amount", "only for a ticket",
+    "must have the field below", "one text for each level", "must be after starts_at",
+    "within ten years", "must be in the future", "sale not found", "number of another account",
+    "there is no write", "after must be the id of", "must be an address like", "or a time zone")))
 
 
 @dataclass(frozen=True)
@@ -164,6 +168,7 @@ class RequestBounds(InvoicesTest):
     def setUp(self) -> None:
         super().setUp()
         self.allow_fault("the mail server takes no mails", "nothing listens at MAIL_URL")
+        self.allow_fault("it cannot be reached", "nothing listens at the webhooks' URLs")
         [guest], [self.operator] = people(self.gavel, 1), people(self.gavel, 1, "operator")
         sale = self.sale()
         self.sold(sale, guest, 500)
@@ -178,14 +183,19 @@ class RequestBounds(InvoicesTest):
     def target(self, path: str) -> str:
         return re.sub(r"\{(\w+)\}", lambda name: str(self.ids.get(name[1], 1)), path)
 
+    def read(self, target: str) -> Answer:
+        """HEAD ends a stream at once, but only GET has the text of a refusal."""
+        answer = self.gavel.call("HEAD", target, None, self.operator.headers)
+        if answer.status != 400:
+            return answer
+        return self.gavel.call("GET", target, None, self.operator.headers)
+
     def compare(self, operation: str, case: Case, answer: Answer) -> None:
         is_refused = (answer.status, answer.headers.get("gavel-param")) == (400, case.path)
+        agrees = is_refused
         if case.is_allowed:
-            agrees = answer.status != 500 and (not is_refused or any(
-                re.search(place, f"{operation} {case.path}") and re.search(message, answer.text)
-                for place, message in RULES))
-        else:
-            agrees = is_refused
+            breaks_other_rule = OTHER_RULES.search(answer.text) is not None
+            agrees = answer.status != 500 and (not is_refused or breaks_other_rule)
         if not agrees:
             self.disagreements.append(
                 f"{operation}: {case.path} is {'allowed' if case.is_allowed else 'not allowed'} in "
@@ -196,7 +206,9 @@ class RequestBounds(InvoicesTest):
         self.assertGreater(count, least)
 
     def usual_body(self, operation: str, content: dict) -> object:
-        if operation == "POST /api/auctions":  # only the lot of a sale can have most fields
+        if operation.endswith("/corrections"):  # this kind has the most fields
+            return {"kind": "amend", "reason": "other"}
+        if operation.endswith(("POST /api/auctions", "/relist")):  # likewise a lot of a sale
             return {"name": "Lamp", "starting_bid": 1, "sale_id": self.ids["sale_id"]}
         if "/api/setup" in operation:  # the examples have usable settings
             return None
@@ -241,9 +253,7 @@ class RequestBounds(InvoicesTest):
                 for value, is_allowed in values + ([] if is_any_text else [("zebra", False)]):
                     count += 1
                     target = f"{self.target(path)}?{urlencode({**usual, name: query_text(value)})}"
-                    # HEAD ends a stream at once.
-                    self.compare(operation, Case(name, value, is_allowed),
-                                 self.gavel.call("HEAD", target, None, self.operator.headers))
+                    self.compare(operation, Case(name, value, is_allowed), self.read(target))
         self.assert_agreement(count, 400)
 
     def test_a_number_as_the_name_at_a_sign_in_does_not_use_up_the_link(self) -> None:
