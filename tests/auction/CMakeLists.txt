@@ -37,7 +37,7 @@ gavel_unit_test(sale_test
     proofs/dishonest_house_test.cpp proofs/secret_amounts_test.cpp sales/catalogue_changes_test.cpp
     sales/presentation_test.cpp sales/raised_test.cpp sales/sale_properties_test.cpp
     sales/sales_test.cpp sales/schedules_test.cpp tickets/seats_test.cpp
-  LINKS gavel_auction_house)
+  LINKS gavel_auction gavel_host)
 
 gavel_unit_test(cards_test
   SOURCES
