@@ -128,7 +128,7 @@ TEST_CASE("the heads of each day are listed, the newest first, and can be read")
     CHECK(listed[0]["index"] == 3);
     CHECK(listed[0]["auctions"] == 1);
     CHECK(days("?limit=2") == json::array({listed[0], listed[1]}));
-    CHECK(days("?limit=0").empty());
+    CHECK(s.send("GET", "/log/heads?limit=0")->status() == 400);
     for (const auto& day : listed) {
         const auto heads = s.send("GET", "/log/heads/" + day["day"].get<std::string>());
         CHECK(heads->status() == 200);
