@@ -46,11 +46,11 @@ def built(target: str, with_bugs: bool) -> str:
 
 
 def finds(program: str, bug: str, seeds: list[str]) -> bool:
-    """Prints the failure by which the simulator reports the bug. A crash does not count."""
+    """Prints the start of the failure by which the simulator reports the bug. A crash does not count."""
     run = subprocess.run([program, "--mutant", bug, *seeds], stdout=subprocess.PIPE, text=True)
     failures = [line.removeprefix("FAILED ") for line in run.stdout.splitlines()
                 if line.startswith("FAILED ")]
-    print(f"{bug:30}", f"found by {failures[0]}" if failures
+    print(f"{bug:30}", f"found by {failures[0][:200]}" if failures
           else f"NOT FOUND (exit status {run.returncode})", flush=True)
     return bool(failures)
 
