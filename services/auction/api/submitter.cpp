@@ -275,8 +275,11 @@ Task<LogResult> Submitter::find_outcome(const JSONRequest& request, const Callin
 
 // ---- The steps of submit() ----------------------------------------------------------------------
 
-bool Submitter::refuse_if_book_is_behind(const Caller& sender, const Action& action,
-                                         const Responder& respond) const {
+// The steps that every bid passes are inlined, since -O1 would not do that, and each call would
+// cost about 20 instructions.
+
+[[gnu::always_inline]] inline bool Submitter::refuse_if_book_is_behind(
+    const Caller& sender, const Action& action, const Responder& respond) const {
     if (!needs_current_book(sender, action)) return false;
     const SubmitError missing = house_.not_caught_up();
     if (missing == SubmitError::none) return false;
@@ -284,9 +287,11 @@ bool Submitter::refuse_if_book_is_behind(const Caller& sender, const Action& act
     return true;
 }
 
-void Submitter::check_rights(Action& action, const CallingAccount& caller,
-                             const JSONRequest* request, const Auction* auction,
-                             AccessMode mode) const {
+[[gnu::always_inline]] inline void Submitter::check_rights(Action& action,
+                                                           const CallingAccount& caller,
+                                                           const JSONRequest* request,
+                                                           const Auction* auction,
+                                                           AccessMode mode) const {
     const bool is_proved = name_check_.proves_right && !changes_sale(action, auction) &&
                            mode == AccessMode::open &&
                            name_check_.proves_right(request, caller, action, auction);
@@ -331,14 +336,16 @@ void Submitter::search_key(Command command, const Sender& sender) {
         });
 }
 
-bool Submitter::refuse_if_on_hold(const Command& command, const Sender& sender) const {
+[[gnu::always_inline]] inline bool Submitter::refuse_if_on_hold(const Command& command,
+                                                                const Sender& sender) const {
     const SubmitError hold = house_.hold_on(command);
     if (hold == SubmitError::none || book().first_outcome(command)) return false;
     sender.reply(answer_for(hold));
     return true;
 }
 
-bool Submitter::refuse_if_above_ceiling(Command& command, const Sender& sender) const {
+[[gnu::always_inline]] inline bool Submitter::refuse_if_above_ceiling(Command& command,
+                                                                      const Sender& sender) const {
     if (house_.rules_version() >= Command::rules_of_0_8) return false;
     const auto refusal = check_and_remove_ceiling(command, book());
     if (!refusal) return false;
@@ -347,14 +354,15 @@ bool Submitter::refuse_if_above_ceiling(Command& command, const Sender& sender) 
 }
 
 bool Submitter::answer_if_final(const Command& command, const Sender& sender) {
-    auto known = final_outcome(book(), command);
+    const AuctionBook& book = this->book();
+    auto known = final_outcome(book, command);
     const AuctionId id = auction_of(command.action);
-    const bool has_left = book().may_have_left(id) && !book().first_outcome(command);
+    const bool has_left = book.may_have_left(id) && !book.first_outcome(command);
     if (const auto archived = has_left ? house_.live().archived(id) : nullptr) {
-        known = outcome_in_archive(archived->state, book(), command);
+        known = outcome_in_archive(archived->state, book, command);
     }
     if (!known) return false;
-    const bool is_repeat = book().first_outcome(command).has_value();
+    const bool is_repeat = book.first_outcome(command).has_value();
     if (BidMetrics::counts(command) && !is_repeat) bids_.note(&*known);
     // An account's limit and the seats of a sale can change, but a price or an end cannot.
     const bool is_lasting = is_repeat || !command.caller || known->code == OutcomeCode::too_low ||
@@ -382,14 +390,16 @@ bool Submitter::refuse_if_missed(const Command& command, const Auction& live_lot
     return true;
 }
 
-bool Submitter::refuse_if_without_votes(const Command& command, const Sender& sender) const {
+[[gnu::always_inline]] inline bool Submitter::refuse_if_without_votes(const Command& command,
+                                                                      const Sender& sender) const {
     if (command.ballot || !lacks_votes(book(), command)) return false;
     const Outcome refusal{.index = book().last_index(), .code = OutcomeCode::needs_transaction};
     sender.reply(for_current_leader(sender.render)(refusal));
     return true;
 }
 
-bool Submitter::refuse_if_logged_only_for_key(const Command& command, const Sender& sender) {
+[[gnu::always_inline]] inline bool Submitter::refuse_if_logged_only_for_key(const Command& command,
+                                                                            const Sender& sender) {
     if (!command.idempotency || !cannot_spend(sender.reply.caller, book().accounts())) return false;
     Command without_key = command;
     without_key.idempotency.reset();
@@ -403,7 +413,8 @@ void Submitter::wait_for_rival(const RivalBids::Ask& ask, Command&& command, Sen
     });
 }
 
-bool Submitter::refuse_if_over_key_quota(const Command& command, const Sender& sender) {
+[[gnu::always_inline]] inline bool Submitter::refuse_if_over_key_quota(const Command& command,
+                                                                       const Sender& sender) {
     if (!command.idempotency || take_key(sender, command)) return false;
     Response refusal = answer_for(SubmitError::key_quota);
     if (sender.reply.caller.number != house_account) {
@@ -426,8 +437,8 @@ bool Submitter::take_key(const Sender& sender, const Command& command) {
 
 // ---- The log and the response -------------------------------------------------------------------
 
-void Submitter::append(Command&& command, Sender&& sender,
-                       const std::optional<RivalBids::Ask>& ask) {
+[[gnu::always_inline]] inline void Submitter::append(Command&& command, Sender&& sender,
+                                                     const std::optional<RivalBids::Ask>& ask) {
     std::vector<Digest> images = images_in(command.action);
     if (images.empty()) {
         Done done = when_decided(command, std::move(sender), ask);
@@ -449,24 +460,26 @@ Task<> Submitter::append_with_images(std::vector<Digest> images, Command command
     }
 }
 
-Done Submitter::when_decided(const Command& command, Sender&& sender,
-                             const std::optional<RivalBids::Ask>& ask) {
+[[gnu::always_inline]] inline Done Submitter::when_decided(
+    const Command& command, Sender&& sender, const std::optional<RivalBids::Ask>& ask) {
     const std::int64_t admitted_us = sender.trace ? house_.scheduler().now_us() : 0;
     const auto awaited_ask = ask && rivals_.begin(*ask) ? ask : std::nullopt;
-    return [this, alive = alive_, sender = std::move(sender), admitted_us, awaited_ask,
-            is_bid = BidMetrics::counts(command), has_key = command.idempotency.has_value()](
-               SubmitError refusal, const Outcome* outcome) {
-        if (!*alive) return sender.reply(answer_for(refusal));
-        if (sender.trace && outcome != nullptr) trace_commit(*sender.trace, *outcome, admitted_us);
-        if (is_bid) count_bid(outcome, sender.began_us);
-        if (outcome == nullptr) {
-            sender.reply(answer_for(refusal));
-        } else {
-            const bool is_replayed = has_key && outcome->is_replayed;
-            answer(sender.render, sender.salts, *outcome, is_replayed, sender.reply);
-        }
-        if (awaited_ask && *alive) rivals_.decided(*awaited_ask);
-    };
+    return
+        [this, alive = alive_, render = std::move(sender.render), reply = std::move(sender.reply),
+         salts = sender.salts, trace = std::move(sender.trace), began_us = sender.began_us,
+         admitted_us, awaited_ask, is_bid = BidMetrics::counts(command),
+         has_key = command.idempotency.has_value()](SubmitError refusal, const Outcome* outcome) {
+            if (!*alive) return reply(answer_for(refusal));
+            if (trace && outcome != nullptr) trace_commit(*trace, *outcome, admitted_us);
+            if (is_bid) count_bid(outcome, began_us);
+            if (outcome == nullptr) {
+                reply(answer_for(refusal));
+            } else {
+                const bool is_replayed = has_key && outcome->is_replayed;
+                answer(render, salts, *outcome, is_replayed, reply);
+            }
+            if (awaited_ask && *alive) rivals_.decided(*awaited_ask);
+        };
 }
 
 void Submitter::trace_commit(Trace& trace, const Outcome& outcome, std::int64_t admitted_us) const {
@@ -476,7 +489,8 @@ void Submitter::trace_commit(Trace& trace, const Outcome& outcome, std::int64_t 
     trace.note_index(outcome.index);
 }
 
-void Submitter::count_bid(const Outcome* outcome, std::int64_t began_us) {
+[[gnu::always_inline]] inline void Submitter::count_bid(const Outcome* outcome,
+                                                        std::int64_t began_us) {
     bids_.note(outcome);
     if (outcome != nullptr) bids_.note_duration(house_.scheduler().now_us() - began_us);
 }
