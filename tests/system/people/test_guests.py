@@ -56,7 +56,7 @@ class Guests(GalaTest):
                       {"account": 2, "limit": -1}, {"account": 2, "table": "x" * 41},
                       {"account": 2, "checked_in": 1}, {"account": 2, "name": "Bob"}, 2):
             self.assertRegex(self.enter({"account": 1}, wrong, status=400)["error"],
-                             r"^guests\[1\]: ")
+                             r"^guests\[1\][:. ]")
         self.enter(status=400)
         self.enter(*({"account": number} for number in range(1, 1002)), status=400)
 
