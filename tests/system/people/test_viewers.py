@@ -113,9 +113,10 @@ class Viewers(InvoicesTest):
     def test_a_wrong_request_is_refused_with_its_reason(self) -> None:
         most = ",".join(map(str, range(10**18, 10**18 + 200)))
         self.assertEqual(self.view(f"lots={most}").shown(), {"auctions": [], "events": []})
-        for query, words in ((f"lots={most},1", "at most 200"), ("lots=1,", "commas"),
-                             ("lots=,1", "commas"), ("lots=1,,2", "commas"), ("lots=-1", "ids"),
-                             ("lots=lamp", "ids"), ("lots=" + "9" * 21, "ids"),
+        for query, words in ((f"lots={most},1", "at most 200"), ("lots=1,", "lots[1]"),
+                             ("lots=,1", "lots[0]"), ("lots=1,,2", "lots[1]"),
+                             ("lots=-1", "the id"), ("lots=lamp", "the id"),
+                             ("lots=" + "9" * 21, "ids"),
                              ("lots=1&auction_id=1", "not both"), ("lots=1&sale_id=x", "sale_id"),
                              ("lots=1&lean=0", "lean"), ("lots=1&notices=0", "notices"),
                              ("lots=&bidder=", "bidder"), ("lots=&bidder=%ff", "bidder"),
