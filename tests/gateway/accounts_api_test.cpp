@@ -337,7 +337,7 @@ TEST_CASE("a link is refused if it cannot be as requested") {
         {R"({"account":1,"uses":5})",
          "role, limit, sale_id and uses are not allowed in a link to an existing account: leave "
          "them out"},
-        {R"({"account":0})", "account must be the number of an account"},
+        {R"({"account":0})", "account must be at least 1"},
     };
     for (const auto& row : rows) {
         const json refused = site.ask(400, "POST", "/api/links", parse_json(row.first), house);

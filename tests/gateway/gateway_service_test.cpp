@@ -399,8 +399,8 @@ TEST_CASE("reads wait until the view has caught up") {
 TEST_CASE("history is read from its service, which must include all acknowledged writes") {
     Gateway g;
     g.acknowledge(5);
-    auto answer = g.get("/api/history?limit=3&min_index=2&auction_id=a%20b");
-    CHECK(g.history.last().target == "/events?min_index=5&limit=3&min_index=2&auction_id=a%20b");
+    auto answer = g.get("/api/history?limit=3&min_index=2&auction_id=%37");
+    CHECK(g.history.last().target == "/events?min_index=5&limit=3&min_index=2&auction_id=%37");
     CHECK(g.history.last().idempotent);
     g.history.answer(200, "{events}", {{"Gavel-Index", "5"}, {"Gavel-Truncated", "true"}});
     CHECK(answer->body() == "{events}");
@@ -595,13 +595,16 @@ TEST_CASE("operators' routes ask the auction service for the caller's role") {
         {R"({"account":7,"role":"operator","state":"active","limit":null,"committed":0.0})", 0, ""},
     };
     for (const auto& row : rows) {
-        for (const char* path : {"/api/webhooks", "/api/webhooks/1/test", "/api/auctions/1/cancel",
-                                 "/api/auctions/extend"}) {
+        for (const auto& [path, body] : {std::pair<std::string, const char*>(
+                                             "/api/webhooks", R"({"url":"http://127.0.0.1/"})"),
+                                         {"/api/webhooks/1/test", "{}"},
+                                         {"/api/auctions/1/cancel", "{}"},
+                                         {"/api/auctions/extend", R"({"seconds":5})"}}) {
             CAPTURE(path);
             Gateway g;
             CHECK(g.post(path)->status() == 401);
             const auto answer =
-                ask(g.service, "POST", path, "{}", {{"Authorization", "Bearer gavel_x"}});
+                ask(g.service, "POST", path, body, {{"Authorization", "Bearer gavel_x"}});
             CHECK(g.auctions.last().target.starts_with("/caller"));
             g.auctions.answer(200, row.answer, {{account_header, "7"}});
             CHECK(answer->status() == row.status);

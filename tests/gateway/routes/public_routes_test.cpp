@@ -11,8 +11,8 @@
 
 #include "common/base/crypto.h"
 #include "common/base/json.h"
-#include "services/gateway/routes/public_route.h"
 #include "services/gateway/requests/admission.h"
+#include "services/gateway/routes/public_route.h"
 #include "tests/gateway/gate.h"
 #include "tests/gateway/routes/rehearsal.h"
 #include "tests/support/fake_service_client.h"
@@ -190,7 +190,7 @@ TEST_CASE("routes: a caller is refused before her malformed request") {
         CHECK(platform.send("gateway", method, path, body, as_house)->status() == fault);
     };
     check_order("POST", "/api/auctions/x/cancel", "", 404);
-    check_order("POST", "/api/auctions/x/offer", "", 404);
+    check_order("POST", "/api/auctions/x/offer", R"({"bidder":"ann"})", 404);
     check_order("GET", "/api/settlement?format=x", "", 400);
     check_order("GET", "/api/accounts?numbers=x", "", 400);
     check_order("PATCH", "/api/accounts/1", "{}", 400);

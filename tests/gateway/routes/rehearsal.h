@@ -188,8 +188,16 @@ class Rehearsal {
         if (key.ends_with("/reserve")) return with(nothing, owns_nothing ? 403 : 0);
         if (key == "POST /api/sign_in/check") return with({{"link", "unknown"}}, 410);
         if (key.ends_with("_link")) return with(nothing, who.kind.secret == Kind::cookie ? 0 : 403);
-        if (key.ends_with("/me/push")) {
-            return with(nothing, !has_account ? 403 : route.method == "PUT" ? 400 : 0);
+        if (key == "PUT /api/me/push") {  // the keys are unusable
+            return with({{"endpoint", "https://127.0.0.1/"}, {"keys", nothing}},
+                        has_account ? 400 : 403);
+        }
+        if (key == "DELETE /api/me/push") return with(nothing, has_account ? 0 : 403);
+        if (key == "POST /api/mails/test") {
+            return with({{"email", "ann@example.org"}}, 404);  // there is no mail server
+        }
+        if (key == "DELETE /api/accounts/<account>" && who.kind.role == Role::manager) {
+            visitor({"the operator who remains", Kind::cookie, Role::manager});
         }
         if (key == "POST /api/sales") return with({{"name", "Gala"}, {"currency", "EUR"}});
         if (key == "PATCH /api/sales/<sale_id>") return with({{"name", "Spring gala"}});
@@ -274,10 +282,10 @@ class Rehearsal {
         if (key.ends_with("/refunds")) return with({{"amount", 5}}, 409);
         if (key.ends_with("/refunds/decide")) return with({{"reduce_price", true}}, 409);
         if (key.ends_with("/give_up")) return with({{"refund", "re_1"}}, 409);  // without force
-        if (key == "PATCH /api/setup" || key == "POST /api/setup/test" ||
-            key == "GET /api/setup/backup") {
-            return with(nothing, 403);  // nobody has a setup link
-        }
+        // Nobody has a setup link.
+        if (key == "PATCH /api/setup" || key == "GET /api/setup/backup") return with(nothing, 403);
+        if (key == "POST /api/setup/test") return with({{"part", "mail"}}, 403);
+        if (key == "POST /api/setup/dismiss") return with({{"notice", "outage"}}, 404);
         if (path.starts_with("/api/setup") && !path.ends_with("/phone")) return with(nothing, 404);
         if (key.ends_with("/payer")) return with(nothing, 404);  // nothing was restored
         if (key.ends_with("<payment>/assign"))

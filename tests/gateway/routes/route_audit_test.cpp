@@ -146,7 +146,9 @@ TEST_CASE("audit: a route shows each number and choice of its request, unless th
         for (const auto& member : members.items()) {
             const std::string& name = member.key();
             INFO(key_of(route) << ": " << name);
-            const json& schema = resolved(document, member.value());
+            const json& given = member.value();  // an `anyOf` here only adds null
+            const json& schema =
+                resolved(document, given.contains("anyOf") ? given["anyOf"][0] : given);
             const bool is_text =
                 !schema.contains("enum") &&
                 json_text(schema.value("type", json())).find("string") != std::string::npos;
