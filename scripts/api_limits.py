@@ -191,7 +191,7 @@ def generated_files() -> dict[str, str]:
             "#include <cstddef>\n#include <cstdint>\n\n"
             f"namespace gavel::limits {{\n\n{server}\n}}  // namespace gavel::limits\n",
         "frontend/static/request_limits.js":
-            f"{HEAD}// The forms count bytes even where the server counts characters, which is "
+            f"{HEAD}// Some forms count bytes even where the server counts characters, which is "
             f"never more lenient.\n\n{page}"}
 
 

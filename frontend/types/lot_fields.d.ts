@@ -11,8 +11,10 @@ interface LotField {
    * - `rule`: no column of a catalogue.
    */
   kind: 'note' | 'text' | 'amount' | 'cell' | 'rule';
-  /** The longest text that the server accepts, in UTF-8. */
-  bytes?: number;
+  /** The longest text that the server accepts, in characters. */
+  length?: number;
+  /** `length` counts the bytes of UTF-8 instead. */
+  inBytes?: true;
   /** The server's search reads it. */
   searched?: true;
   /** A correction can change it after the first bid: always, or while the lot is open. */

@@ -1,10 +1,9 @@
 // Checks the texts and finds the lot numbers that the staff enters.
 
 import { formatWhole } from '../format/locale.js';
-import { bytesOf } from '../format/text.js';
 import { LOT_UNITS } from '../limits.js';
 import { lotNumberOf, numberKey } from '../state/auction.js';
-import { LOT_FIELDS } from '../state/lot_fields.js';
+import { isTooLong } from '../state/lot_fields.js';
 import { texts } from '../texts/staff_texts.js';
 
 /**
@@ -14,7 +13,7 @@ import { texts } from '../texts/staff_texts.js';
  */
 export function textProblem(name, text) {
   if (name === 'name' && text === '') return texts.selling.nameWanted;
-  return bytesOf(text).length > LOT_FIELDS[name].bytes ? texts.selling.tooLong : null;
+  return isTooLong(name, text) ? texts.selling.tooLong : null;
 }
 
 /** @param {string} text the number of a live lot's units */

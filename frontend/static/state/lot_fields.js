@@ -1,12 +1,14 @@
 // The fields of a lot, in the order of an exported catalogue. frontend/types/lot_fields.d.ts
 // explains the properties.
 
+import { bytesOf } from '../format/text.js';
+
 /** @satisfies {Record<keyof Api.NewAuction, LotField>} */
 export const LOT_FIELDS = /** @type {const} */ ({
-  lot_number: { kind: 'cell', bytes: 32, ofSale: true },
-  name: { kind: 'text', bytes: 1_000, searched: true, amend: 'always' },
-  description: { kind: 'text', bytes: 10_000, searched: true, amend: 'always' },
-  category: { kind: 'text', bytes: 60, searched: true, amend: 'always', stays: true },
+  lot_number: { kind: 'cell', length: 32, inBytes: true, ofSale: true },
+  name: { kind: 'text', length: 1_000, inBytes: true, searched: true, amend: 'always' },
+  description: { kind: 'text', length: 10_000, inBytes: true, searched: true, amend: 'always' },
+  category: { kind: 'text', length: 60, searched: true, amend: 'always', stays: true },
   starting_bid: { kind: 'amount' },
   reserve: { kind: 'amount', amend: 'open' },
   increments: { kind: 'amount', stays: true },
@@ -15,7 +17,7 @@ export const LOT_FIELDS = /** @type {const} */ ({
   estimate_high: { kind: 'amount' },
   value: { kind: 'amount' },
   donor: {
-    kind: 'note', bytes: 200, searched: true, personal: true,
+    kind: 'note', length: 200, searched: true, personal: true,
     columns: [
       'donor, donors, donor name, donated by, spender, spenderin, gespendet von, gestiftet von',
       'sponsor, stifter',
@@ -57,3 +59,14 @@ export function fieldsOfKind(...kinds) {
 
 export const NOTES = fieldsOfKind('note');
 export const TEXT_FIELDS = fieldsOfKind('text', 'note');
+
+/**
+ * Whether the server would refuse the text as too long for this field.
+ * @param {LotFieldName<'text' | 'note'> | 'lot_number'} name
+ * @param {string} text
+ */
+export function isTooLong(name, text) {
+  const field = LOT_FIELDS[name];
+  if (3 * text.length <= field.length) return false; // which saves time in a long catalogue
+  return ('inBytes' in field ? bytesOf(text) : [...text]).length > field.length;
+}

@@ -50,7 +50,9 @@ test('the list of fields has those of a new lot, with their lengths', () => {
   const { properties } = schemas.NewAuction;
   assertSame(Object.keys(LOT_FIELDS), Object.keys(properties));
   for (const name of [...TEXT_FIELDS, 'lot_number']) {
-    assert.equal(LOT_FIELDS[name].bytes, resolved(properties[name]).maxLength, name);
+    const schema = resolved(properties[name]);
+    assert.equal(LOT_FIELDS[name].length, schema.maxLength, name);
+    assert.equal('inBytes' in LOT_FIELDS[name], 'x-max-bytes' in schema, name);
     assert.ok(name in schemas.Auction.properties, name);
   }
 });

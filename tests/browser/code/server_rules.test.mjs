@@ -19,7 +19,7 @@ import { GavelProcess } from '../servers/gavel_process.mjs';
 
 const NUMBERS = [
   'Los 12/a', '12', '12A', '12.b', '12_b', '007', '#7', '1-2', '3,5', '-4', 'Ä1', 'ä1', 'Z',
-  '9'.repeat(LOT_FIELDS.lot_number.bytes),
+  '9'.repeat(LOT_FIELDS.lot_number.length),
 ];
 
 let operator;
@@ -124,8 +124,8 @@ test('the page has the catalogue order of the server', async () => {
 test('the page refuses exactly the texts that the server refuses', async () => {
   const [lot] = await lotsOf(await saleWith([{}]));
   for (const name of [...TEXT_FIELDS, 'lot_number']) {
-    const longest = `é${'x'.repeat(LOT_FIELDS[name].bytes - 2)}`;
-    for (const text of [longest, `${longest}x`, '<a> "/" 😀']) {
+    const longest = `é${'x'.repeat(LOT_FIELDS[name].length - 2)}`;
+    for (const text of [longest, `${longest}x`, `${longest}😀`, `${longest}xx`, '<a> "/" 😀']) {
       const isAccepted = await operator.request('PATCH', `/api/auctions/${lot.id}`,
         { [name]: text }).then(() => true, () => false);
       assert.equal(textProblem(name, text) === null, isAccepted, `${name}, ${text.length}`);
@@ -271,7 +271,7 @@ scenario('the list of a small sale finds a word of the description', async (dash
 });
 
 scenario('the form edits a lot with the longest texts and any number', async (dashboard) => {
-  const longest = TEXT_FIELDS.map((name) => [name, name.padEnd(LOT_FIELDS[name].bytes, '.')]);
+  const longest = TEXT_FIELDS.map((name) => [name, name.padEnd(LOT_FIELDS[name].length, '.')]);
   const sale = await saleWith([{
     ...Object.fromEntries(longest), lot_number: 'Los 12/a', hammer_tax_percent: 0.125,
   }]);

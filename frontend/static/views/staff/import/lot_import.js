@@ -213,7 +213,7 @@ export class LotImport {
 
   /**
    * Returns null if the form's consignor is not exactly one account. In `open` mode any name does.
-   * @param {Partial<Api.NewAuction>} rules
+   * @param {Omit<Partial<Api.NewAuction>, 'lot_number'>} rules
    */
   #withFoundSeller(rules) {
     const { identity } = this.#model;

@@ -2,9 +2,8 @@
 
 import { readAmount } from '../../../format/amounts.js';
 import { decimalsOf, formatMoney } from '../../../format/locale.js';
-import { bytesOf } from '../../../format/text.js';
 import { unitsProblem } from '../../../parts/lot_entries.js';
-import { fieldsOfKind, LOT_FIELDS, NOTES, TEXT_FIELDS } from '../../../state/lot_fields.js';
+import { fieldsOfKind, isTooLong, LOT_FIELDS, NOTES, TEXT_FIELDS } from '../../../state/lot_fields.js';
 import { texts } from '../../../texts/staff_texts.js';
 import { CellReader, isNothing, isZero, SheetReader } from './cells/cell_reader.js';
 import { bareNumber, LIVE, RANGE, TIMED } from './cells/lot_columns.js';
@@ -29,7 +28,7 @@ import { mayBeHeading, ONLY_TOTAL, WITH_TOTAL } from './rows/other_lines.js';
 /**
  * The fields of a create or an edit, with pictures that may still be files.
  * @typedef {Omit<Partial<Api.NewAuction>, keyof Api.AuctionChange>
- *   & Omit<Api.AuctionChange, 'images'>
+ *   & Omit<Api.AuctionChange, 'images' | 'lot_number'> & {lot_number?: string}
  *   & {images?: import('./cells/picture_files.js').Picture[]}} Draft
  */
 
@@ -146,9 +145,7 @@ function readTexts(sheet, cells, { people, numbers }) {
     const own = withoutHtml(cells.text(field));
     const artist = field === 'name' ? cells.optionalText('artist').replace(NO_ARTIST, '') : '';
     const text = own === '' || own.includes(artist) ? own : `${artist}: ${own}`;
-    const { bytes } = LOT_FIELDS[field];
-    const isLong = 3 * text.length > bytes && bytesOf(text).length > bytes;
-    if (isLong) cells.refuse(field, texts.selling.tooLong);
+    if (isTooLong(field, text)) cells.refuse(field, texts.selling.tooLong);
     return text;
   };
   const { spansFrom = cells.line } = cells.look('name');

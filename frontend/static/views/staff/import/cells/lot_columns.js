@@ -1,8 +1,7 @@
 // The columns of a catalogue, under the names that people and other products give them.
 
 import { nameTest } from '../../../../format/sheets/columns.js';
-import { bytesOf } from '../../../../format/text.js';
-import { fieldsOfKind, LOT_FIELDS, NOTES } from '../../../../state/lot_fields.js';
+import { fieldsOfKind, isTooLong, LOT_FIELDS, NOTES } from '../../../../state/lot_fields.js';
 import { texts } from '../../../../texts/staff_texts.js';
 import { isAmount, isNothing, nameOf } from './cell_reader.js';
 import { either, priceDoubts, unitDoubts } from './doubts.js';
@@ -258,9 +257,9 @@ export function refineLotColumns(columns, isGuessed, isAccount) {
   const has = (/** @type {string} */ wanted) => columns.some(({ field }) => field === wanted);
   const description = guessed('description');
   const number = guessed('lot_number');
-  const isTooLong = (/** @type {Cell} */ cell) => (
-    bytesOf(bareNumber(String(cell))).length > LOT_FIELDS.lot_number.bytes);
-  if (number?.values.length && number.values.every(isTooLong)) number.field = null;
+  const isNoNumber = (/** @type {Cell} */ cell) => (
+    isTooLong('lot_number', bareNumber(String(cell))));
+  if (number?.values.length && number.values.every(isNoNumber)) number.field = null;
   if (description && !has('name')) description.field = 'name';
   const reserve = guessed('reserve');
   const start = reserve === undefined || has('starting_bid') ? []
