@@ -229,7 +229,9 @@ test('a subscription needs a browser’s keys, and by default a public HTTPS add
   const { subscription } = new Phone();
   const { ann } = await house();
   const p256dh = Buffer.alloc(65, 4).toString('base64url'); // not on the curve
-  for (const keys of [undefined, {}, { ...subscription.keys, p256dh }]) {
+  await assert.rejects(ann.request('PUT', '/api/me/push', { ...subscription, keys: undefined }),
+    /keys is required/);
+  for (const keys of [{}, { ...subscription.keys, p256dh }]) {
     await assert.rejects(ann.request('PUT', '/api/me/push', { ...subscription, keys }), /p256dh/);
   }
   const guarded = await GavelProcess.launch();

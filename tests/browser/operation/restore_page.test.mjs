@@ -104,7 +104,9 @@ async function visitWith(t, members) {
   const otto = await room.visit('Otto', 'operator', '#/operators');
   await otto.page.route(/api\/restore(\/list)?$/, async (route) => {
     const response = await route.fetch();
-    const state = await response.json();
+    // The page asks again and again, so the end of the test can dispose of a response.
+    const state = await response.json().catch(() => null);
+    if (state === null) return;
     await route.fulfill({ response, json: state.waiting ? { ...state, ...members } : state });
   });
   await otto.go('#/operators/restore');
