@@ -12,7 +12,8 @@
 namespace gavel::gateway {
 
 MailsAPI::MailsAPI(RouteGate& gate, Parts parts) : PublicHandler(gate), parts_(parts) {
-    route("PATCH", "/api/outbox", &MailsAPI::ask_notifier, {showing(&MailsAPI::show_outbox)});
+    const Repetition shows_outbox = showing(&MailsAPI::show_outbox);
+    route("PATCH", "/api/outbox", &MailsAPI::ask_notifier, {shows_outbox});
     route("POST", "/api/outbox/retry", &MailsAPI::ask_notifier, {queued()});
     route("GET", "/api/sales/<sale_id>/unsent_mails", &MailsAPI::read_unsent_mails);
     route("GET", "/api/mails/server", &MailsAPI::ask_accounts_service);

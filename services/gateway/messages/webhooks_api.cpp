@@ -26,7 +26,8 @@ WebhooksAPI::WebhooksAPI(RouteGate& gate, Host& host, Relay& relay)
     const std::string webhook = "/api/webhooks/<webhook_id>";
     route("POST", "/api/webhooks", &WebhooksAPI::add, {with_secret()});
     route("DELETE", webhook, &WebhooksAPI::ask_notifier, {without_content()});
-    route("PATCH", webhook, &WebhooksAPI::ask_notifier, {showing(&WebhooksAPI::show)});
+    const Repetition shows_webhook = showing(&WebhooksAPI::show);
+    route("PATCH", webhook, &WebhooksAPI::ask_notifier, {shows_webhook});
     route("POST", webhook + "/secret", &WebhooksAPI::replace_secret, {with_secret()});
     route("POST", webhook + "/test", &WebhooksAPI::ask_notifier, {delivered()});
     route("POST", webhook + "/retry", &WebhooksAPI::ask_notifier, {queued()});
