@@ -24,14 +24,15 @@ void check_accepted(const api::Schema& schema, const nlohmann::json& value) {
         require(schema.is_line || bytes / (schema.counts_bytes ? 1 : 4) <= schema.max_length,
                 "a text has a limited size");
     } else if (value.is_array()) {
-        require(schema.entry != nullptr && value.size() <= schema.max_entries, "a list is limited");
+        if (schema.entry == nullptr) return require(false, "a list is expected");
+        require(value.size() <= schema.max_entries, "a list is limited");
         for (const auto& entry : value) check_accepted(*schema.entry, entry);
     } else if (value.is_object()) {
         require((schema.types & Schema::object) != 0, "an object is expected");
         for (const auto name : schema.required) require(value.contains(name), "a field is present");
         for (auto member = value.begin(); schema.is_closed && member != value.end(); ++member) {
             const Schema* const known = schema.find(member.key());
-            require(known != nullptr, "a field is known");
+            if (known == nullptr) return require(false, "a field is known");
             check_accepted(*known, *member);
         }
     }

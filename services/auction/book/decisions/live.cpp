@@ -70,10 +70,12 @@ std::optional<OutcomeCode> refusal_by_block(const AuctionBook& book, const Aucti
 // The limit of a bidder in the room is not enforced until the hammer falls.
 std::optional<Outcome> refusal_by_bidder(const AuctionBook& book, const Auction& auction,
                                          const LiveMove& move) {
+    const auto* const live = auction.live();
+    if (live == nullptr) return outcome_for(auction, OutcomeCode::not_live);
     const bool sells_to_leader = move.act == LiveAct::sell && move.bidder.empty();
-    const std::string& bidder = sells_to_leader ? auction.live()->now.leader : move.bidder;
+    const std::string& bidder = sells_to_leader ? live->now.leader : move.bidder;
     const bool follows_hammer = move.act == LiveAct::finish || move.act == LiveAct::name;
-    const bool was_checked = follows_hammer && bidder == auction.live()->now.leader;
+    const bool was_checked = follows_hammer && bidder == live->now.leader;
     if (bidder.empty() || was_checked) return std::nullopt;
     if (const auto code = refusal_of_buyer(book, auction, bidder)) {
         return outcome_for(auction, *code);
