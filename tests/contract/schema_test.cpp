@@ -78,7 +78,7 @@ TEST_CASE("an error has the whole path of a value, and the rule of the variant w
 }
 
 TEST_CASE("a pattern applies to the whole text, however long it is") {
-    const Pattern digits("^[0-9]+$");
+    static const Pattern digits("^[0-9]+$");
     CHECK(digits.matches(std::string(1'000'000, '7')));
     CHECK_FALSE(digits.matches("7\n"));
     CHECK_FALSE(digits.matches(std::string("7\0x", 3)));

@@ -3,7 +3,9 @@
 import { readAmount } from '../../../format/amounts.js';
 import { decimalsOf, formatMoney } from '../../../format/locale.js';
 import { unitsProblem } from '../../../parts/lot_entries.js';
-import { fieldsOfKind, isTooLong, LOT_FIELDS, NOTES, TEXT_FIELDS } from '../../../state/lot_fields.js';
+import {
+  fieldsOfKind, isTooLong, LOT_FIELDS, NOTES, TEXT_FIELDS,
+} from '../../../state/lot_fields.js';
 import { texts } from '../../../texts/staff_texts.js';
 import { CellReader, isNothing, isZero, SheetReader } from './cells/cell_reader.js';
 import { bareNumber, LIVE, RANGE, TIMED } from './cells/lot_columns.js';
