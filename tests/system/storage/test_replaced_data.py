@@ -60,7 +60,13 @@ class ReplacedDataTest(SystemTest):
         self.gavel.settled_history()
 
     def assert_refuses_at_once(self) -> None:
-        self.assertIn(self.gavel.bid(self.lot_id, "bob", 10).status, (503, 504))
+        def first_status() -> int | None:
+            try:
+                return self.gavel.bid(self.lot_id, "bob", 10).status
+            except ConnectionError:  # while the port changes hands
+                return None
+
+        self.assertIn(wait_for(first_status, 10, "a bid gets a response"), (503, 504))
         for amount in range(11, 30):
             refused = self.gavel.bid(self.lot_id, "bob", amount)
             self.assertEqual((refused.status, refused.code), (503, "data_replaced"))
