@@ -60,7 +60,7 @@ std::vector<std::string_view> read_texts(ByteReader& in, std::size_t most) {
 }
 
 std::string usual_payload(const LogEvent& event) {
-    Event known;
+    thread_local Event known;  // making one costs more than its payload
     known.type = event.type;
     known.bidder = event.bidder;
     known.amount.units = event.amount_units;

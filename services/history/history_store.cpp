@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <limits>
-#include <unordered_map>
+#include <ranges>
 #include <utility>
 
 #include "common/base/bytes.h"
@@ -374,7 +374,8 @@ class Events {
           auction_text_(json_text_of(query.auction_id.value_or(""))),
           posted_(database, posted_sql()),
           blocks_(database, blocks_sql()),
-          discarded_(database, "SELECT 1 FROM discarded_lots WHERE auction_id = ?") {
+          discarded_(database,
+                     "SELECT auction_id FROM discarded_lots WHERE auction_id BETWEEN ? AND ?") {
         posted_.bind(1, after);
         blocks_.bind(1, after);
         if (query.auction_id) {
@@ -434,21 +435,24 @@ class Events {
                 if (!has_log_event_) return;
                 log_id_ = blocks_.column_bytes(0);
                 block_ = read_block(database_, blocks_.column_bytes(1), auction_id_);
+                remove_discarded();
                 if (backwards_) std::reverse(block_.begin(), block_.end());
                 next_ = 0;
             }
-            const LogEvent& event = block_[next_];
-            if (event.position > after_ && !is_discarded(event.auction_id)) return;
+            if (block_[next_].position > after_) return;
         }
     }
 
-    bool is_discarded(std::uint64_t auction_id) {
-        const auto [known, is_new] = is_discarded_.try_emplace(auction_id);
-        if (is_new) {
-            const Resetting resetting(discarded_);
-            known->second = discarded_.bind(1, auction_id).step();
+    void remove_discarded() {
+        if (block_.empty()) return;
+        const auto ids = std::ranges::minmax(block_ | std::views::transform(&LogEvent::auction_id));
+        const Resetting resetting(discarded_);
+        std::set<std::uint64_t> lots;
+        for (discarded_.bind(1, ids.min).bind(2, ids.max); discarded_.step();) {
+            lots.insert(static_cast<std::uint64_t>(discarded_.column_int(0)));
         }
-        return known->second;
+        std::erase_if(block_,
+                      [&lots](const LogEvent& one) { return lots.contains(one.auction_id); });
     }
 
     void append_posted(std::string& out) const {
@@ -502,7 +506,6 @@ class Events {
     Statement posted_;
     Statement blocks_;
     Statement discarded_;
-    std::unordered_map<std::uint64_t, bool> is_discarded_;  // by auction
     bool has_posted_ = false;
     bool has_log_event_ = false;
     std::string log_id_;
@@ -539,23 +542,24 @@ bool HistoryReader::find_events(Rest& rest, std::uint64_t& last) {
     const SameState state(database_);
     Events events(database_, query, rest.after, !query.is_paged());
     std::size_t bytes = 0;
-    std::string event;
     bool has_others = false;
     // One more than the limit shows whether there are others.
-    while (const auto position = events.append_next(event)) {
+    for (std::size_t begin = 0; const auto position = events.append_next(rest.text);
+         begin = rest.text.size()) {
         has_others = rest.count == most || bytes >= limits::max_history_response_bytes;
         if (has_others) break;
-        bytes += event.size();
+        bytes += rest.text.size() - begin;
         last = position;
         if (!query.is_paged()) rest.after = last - 1;
         ++rest.count;
         if (bytes < limits::response_piece_bytes) {
-            rest.rendered.push_back(event);
+            rest.rendered.emplace_back(begin, rest.text.size() - begin);
         } else {
             rest.rendered.clear();
+            rest.text.clear();
         }
-        event.clear();
     }
+    if (rest.rendered.empty()) std::string().swap(rest.text);
     if (!query.is_paged()) std::reverse(rest.rendered.begin(), rest.rendered.end());
     return has_others;
 }
@@ -563,9 +567,10 @@ bool HistoryReader::find_events(Rest& rest, std::uint64_t& last) {
 Piece HistoryReader::append_piece(Rest& rest, std::string& out) {
     if (!rest.begun) out += R"({"events":[)";
     if (rest.rendered.size() == rest.count) {
-        for (const auto& event : rest.rendered) {
+        out.reserve(out.size() + rest.text.size() + rest.count + rest.end.size());
+        for (const auto& [begin, size] : rest.rendered) {
             if (out.back() != '[') out += ',';
-            out += event;
+            out.append(rest.text, begin, size);
         }
         out += rest.end;
         return Piece::last;

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "common/http/piece_stream.h"
@@ -121,7 +122,9 @@ class HistoryReader {
         std::uint64_t count = 0;  // of further events
         std::string end;          // of the body
         bool begun = false;
-        std::vector<std::string> rendered = {};  // all events of a short answer
+        // Of a short answer: the offset and the size of each event in `text`.
+        std::vector<std::pair<std::size_t, std::size_t>> rendered = {};
+        std::string text = {};
     };
     // Sets `rest` to as many events as fit into the answer. Returns whether there are others. Sets
     // `last` to the position of the last event of a page.
