@@ -9,8 +9,8 @@
 namespace gavel {
 
 // Parses the whole text as an integer. Nothing for other text, a value outside T, and a '+'.
-template <class T>
-std::optional<T> parse_number(std::string_view text, int base = 10) {
+template <class T, int base = 10>
+std::optional<T> parse_number(std::string_view text) {
     T value{};
     const char* const end = text.data() + text.size();
     const auto [rest, error] = std::from_chars(text.data(), end, value, base);

@@ -5,11 +5,6 @@ namespace {
 
 constexpr std::size_t usual_bytes = 500;
 
-std::uint64_t bit_of(std::string_view name) {
-    const unsigned last = name.empty() ? 0 : static_cast<unsigned char>(to_lower(name.back()));
-    return std::uint64_t{1} << (name.size() * 7 + last) % 64;
-}
-
 // True if one of the eight bytes is below 0x20, or is 0x7f.
 bool has_control_character(const char* bytes) {
     constexpr std::uint64_t ones = 0x0101010101010101;
@@ -76,10 +71,6 @@ void Headers::add(std::string_view name, std::string_view value) {
     ++extent_.fields;
 }
 
-bool Headers::may_have(std::string_view name) const {
-    return (extent_.name_bits & bit_of(name)) != 0;
-}
-
 Headers::Iterator Headers::erase(const Field& field) {
     char* const place = bytes_.get() + (field.first.data() - sizeof(Sizes) - bytes_.get());
     const char* const next = field.second.data() + field.second.size();
@@ -114,8 +105,7 @@ void Headers::keep_only(std::span<const std::string_view> names) {
     }
 }
 
-std::optional<std::string_view> Headers::find(std::string_view name) const {
-    if (!may_have(name)) return std::nullopt;
+std::optional<std::string_view> Headers::search(std::string_view name) const {
     for (const Field field : *this) {
         if (equal_ignoring_case(field.first, name)) return field.second;
     }

@@ -77,9 +77,13 @@ constexpr char to_lower(char c) {
 }
 
 // Compares header names, and tokens in header values, without regard to ASCII case.
-constexpr bool equal_ignoring_case(std::string_view a, std::string_view b) {
+constexpr bool has_same_letters(std::string_view a, std::string_view b) {
     const auto is_same = [](char x, char y) { return to_lower(x) == to_lower(y); };
-    return a.size() == b.size() && (a == b || std::equal(a.begin(), a.end(), b.begin(), is_same));
+    return a == b || std::equal(a.begin(), a.end(), b.begin(), b.end(), is_same);
+}
+// Most comparisons end with the sizes, and should not cost a call.
+[[gnu::always_inline]] constexpr bool equal_ignoring_case(std::string_view a, std::string_view b) {
+    return a.size() == b.size() && has_same_letters(a, b);
 }
 
 // Header fields in the order of their arrival. Names are case-insensitive (RFC 9110, section 5.1).
@@ -109,7 +113,9 @@ class Headers {
     void keep_only(std::span<const std::string_view> names);
 
     // The first value of that name.
-    std::optional<std::string_view> find(std::string_view name) const;
+    [[gnu::always_inline]] std::optional<std::string_view> find(std::string_view name) const {
+        return may_have(name) ? search(name) : std::nullopt;
+    }
     // True when a comma-separated list under that name holds the token ("Connection: close").
     bool has_token(std::string_view name, std::string_view token) const;
 
@@ -132,7 +138,15 @@ class Headers {
         std::uint32_t fields = 0;
     };
 
-    bool may_have(std::string_view name) const;
+    // The compiler computes it for a constant name.
+    [[gnu::always_inline]] static constexpr std::uint64_t bit_of(std::string_view name) {
+        const unsigned last = name.empty() ? 0 : static_cast<unsigned char>(to_lower(name.back()));
+        return std::uint64_t{1} << (name.size() * 7 + last) % 64;
+    }
+    [[gnu::always_inline]] bool may_have(std::string_view name) const {
+        return (extent_.name_bits & bit_of(name)) != 0;
+    }
+    std::optional<std::string_view> search(std::string_view name) const;
     std::unique_ptr<char[]> grow(std::size_t capacity);
     // Returns the place of the next field.
     Iterator erase(const Field& field);

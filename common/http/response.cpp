@@ -53,6 +53,8 @@ const char* reason_phrase(int status) {
 
 namespace {
 
+using namespace std::string_view_literals;
+
 const char* general_code(int status) {
     switch (status) {
         case 401: return "no_credential";
@@ -115,7 +117,7 @@ HTTPError::HTTPError(Response refusal)
       refusal_(std::make_shared<const Response>(std::move(refusal))) {}
 
 void append_status_line(std::string& out, int status) {
-    append_number(out += "HTTP/1.1 ", status);
+    append_number(out += "HTTP/1.1 "sv, status);
     out += ' ';
     out += reason_phrase(status);
 }
@@ -134,10 +136,10 @@ void append_response_head(std::string& out, const Response& response, const Head
         append_field(out, error_header, general_code(response.status));
     }
     if (has_content && !response.headers.find("Content-Type")) {
-        out += "\r\nContent-Type: application/json";
+        out += "\r\nContent-Type: application/json"sv;
     }
     if (has_content && !response.stream) {
-        append_number(out += "\r\nContent-Length: ", response.body.size());
+        append_number(out += "\r\nContent-Length: "sv, response.body.size());
     }
     if (options.chunked) append_field(out, "Transfer-Encoding", "chunked");
     if (!options.request_id.empty()) append_field(out, "X-Request-Id", options.request_id);
@@ -168,7 +170,7 @@ JSONResponse JSONResponse::error(ErrorStatus status, std::string_view message) {
     std::string text = R"({"error":)";
     append_json_string(text, message);
     if (status.is_in_body) {
-        text += R"(,"code":")";
+        text += R"(,"code":")"sv;
         text += status.code;
         text += '"';
     }
