@@ -54,6 +54,7 @@ x-common: &common
   ADMIN_TOKEN: ${ADMIN_TOKEN:-}
   ACCESS: ${ACCESS:-}  # the same for all services, like PUBLIC_URL
   PUBLIC_URL: ${PUBLIC_URL:-}
+  BIDDER_TOKEN_KEY: ${BIDDER_TOKEN_KEY:-}
   LOG_LEVEL: ${LOG_LEVEL:-info}
   LOG_FORMAT: ${LOG_FORMAT:-text}
 

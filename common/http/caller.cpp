@@ -4,15 +4,20 @@ namespace gavel {
 namespace {
 
 constexpr std::string_view house = "house";
+constexpr std::string_view name_mark = "name:";
 
 }  // namespace
 
 std::string to_header(const Caller& caller) {
     if (caller.is_house) return std::string(house);
-    return caller.credential ? to_hex(bytes_of(*caller.credential)) : "";
+    if (caller.credential) return to_hex(bytes_of(*caller.credential));
+    return caller.name.empty() ? "" : std::string(name_mark) + to_hex(caller.name);
 }
 
 Caller caller_from_header(std::string_view value) {
+    if (value.starts_with(name_mark)) {
+        return {.name = from_hex(value.substr(name_mark.size())).value_or("")};
+    }
     return {.is_house = value == house, .credential = digest_from_hex(value)};
 }
 

@@ -19,9 +19,12 @@ struct Caller {
     // The SHA-256 of the caller's credential: a token or the secret in a cookie. Only the book of
     // the auction service knows whether it is valid, and whose it is.
     std::optional<Digest> credential = std::nullopt;
+    // The name that a signed token proves for a caller without an account; "": there is none.
+    std::string name = {};
 
-    // False for a caller without any secret.
+    // True for the house, and for a caller who claims to have an account.
     bool has_credential() const { return is_house || credential.has_value(); }
+    bool is_anonymous() const { return !has_credential() && name.empty(); }
     bool operator==(const Caller&) const = default;
 };
 
@@ -39,8 +42,9 @@ inline constexpr const char* sign_in_cookie_of_path = "__Secure-gavel";
 inline constexpr const char* provider_cookie = "gavel-provider";
 
 // The value of caller_header, by which services tell each other the caller of the request that they
-// work on: "house", the hex digits of the credential's SHA-256, or "" for a caller without a
-// secret. A service ignores the header unless the request has the cluster's secret.
+// work on: "house", the hex digits of the credential's SHA-256, "name:" with the hex digits of a
+// proved name, or "" for an anonymous caller. A service ignores the header unless the request has
+// the cluster's secret.
 std::string to_header(const Caller& caller);
 Caller caller_from_header(std::string_view value);
 

@@ -108,7 +108,7 @@ class JSONRequest {
 
     // Who sent the request, as far as a secret proves it.
     const Caller& caller() const { return caller_; }
-    void set_caller(const Caller& caller) { caller_ = caller; }
+    void set_caller(Caller caller) { caller_ = std::move(caller); }
     // The sender is a service of this installation: it has the cluster's secret, or runs in this
     // process.
     bool is_from_service() const { return is_from_service_; }

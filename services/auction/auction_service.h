@@ -39,7 +39,6 @@ class AuctionService {
 
     JSONRequestHandler& handler() { return handler_; }
     const JSONRequestHandler& handler() const { return handler_; }
-    void set_name_check(NameCheck check) { handler_.set_name_check(std::move(check)); }
     AuctionHouse& house() { return house_; }
     KeyQuota& key_quota() { return handler_.key_quota(); }
     void append_to(MetricsPage& page) const { handler_.append_to(page); }

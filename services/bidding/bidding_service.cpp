@@ -68,7 +68,7 @@ std::optional<Money> read_amount_of_bid(const JSONRequest& request) {
 }  // namespace
 
 bool only_passes_on(AccessMode access) {
-    return access == AccessMode::accounts &&
+    return access != AccessMode::open &&
            !service_logger("bidding_service")->should_log(LogLevel::debug);
 }
 
@@ -127,7 +127,7 @@ BiddingService::BiddingService(Scheduler& scheduler, ServiceClient& auctions, Ac
       auctions_(auctions),
       access_(access),
       follower_(service(), scheduler, auctions, board_,
-                access == AccessMode::accounts ? unscreened_pause_ms : 0) {
+                access != AccessMode::open ? unscreened_pause_ms : 0) {
     route("POST", "/validate", internal(AnsweredBy::receiver), &BiddingService::validate_bid);
     route("POST", "/auctions/<auction_id>/bid", internal(AnsweredBy::receiver),
           &BiddingService::place_bid);
@@ -162,7 +162,7 @@ void BiddingService::place_bids(const JSONRequest& request, const Responder& res
 
 std::optional<Response> BiddingService::refuse(const JSONRequest& request) {
     // Without the feed, the auction service may have another log by now.
-    if (access_ == AccessMode::accounts || only_auction_service_can_refuse(request) ||
+    if (access_ != AccessMode::open || only_auction_service_can_refuse(request) ||
         !follower_.connected()) {
         return std::nullopt;
     }

@@ -26,6 +26,15 @@ std::optional<T> parse(const auto& names, std::string_view name) {
 
 }  // namespace
 
+const char* to_string(AccessMode mode) {
+    if (mode == AccessMode::open) return "open";
+    return mode == AccessMode::tokens ? "tokens" : "accounts";
+}
+
+bool is_same_user(std::string_view a, std::string_view b, AccessMode mode) {
+    return a == b || (mode != AccessMode::tokens && is_same_name(a, b));
+}
+
 const char* to_string(Role role) {
     return roles.at(static_cast<std::size_t>(role));
 }

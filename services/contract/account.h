@@ -9,11 +9,18 @@
 
 namespace gavel {
 
-// Who may do what without a credential (settings ACCESS and PUBLIC_URL).
+// Who may do what without a credential (settings ACCESS, PUBLIC_URL and BIDDER_TOKEN_KEY), from the
+// most to the least.
 enum class AccessMode : std::uint8_t {
     open,      // bid under any name, create, close auctions without an owner
+    tokens,    // bid and sell under the name that a bidder token proves (bidder_tokens.h)
     accounts,  // only read
 };
+// The value of `access` in JSON.
+const char* to_string(AccessMode mode);
+
+// Compares two normalised names. Those of bidder tokens are a site's ids, in which case matters.
+bool is_same_user(std::string_view a, std::string_view b, AccessMode mode);
 
 // The number of an account, which never changes. 0 is the house, which holds the
 // cluster's secret (Caller::is_house).

@@ -167,10 +167,10 @@ std::int64_t AuctionDocument::closing_time_us(Version version) const {
 
 void AuctionDocument::append_rules(std::string& out, Version version) const {
     const bool is_scheduled = version.status == AuctionStatus::scheduled;
-    out += R"(,"state":")";
+    out += R"(,"state":")"sv;
     const bool is_paused = is_paused_ && version.status == AuctionStatus::open;
     out += is_scheduled ? "SCHEDULED" : is_paused ? "PAUSED" : to_string(version.status);
-    out += "\",";
+    out += "\","sv;
     out += rules_->rules;
     const std::string* const stored =
         is_over(version.status) ? &rules_->result : stored_rule_state(version.bid_count);
@@ -293,17 +293,28 @@ bool AuctionText::append_piece(const AuctionDocument& auction, std::string& out)
 }
 
 Response auction_answer(Scheduler& scheduler, std::shared_ptr<const AuctionDocument> auction,
-                        AuctionDocument::Version version, bool without_bids) {
+                        AuctionDocument::Version version, bool without_bids,
+                        std::string reference) {
     return response_in_pieces(
         scheduler, "application/json",
-        [auction = std::move(auction), text = AuctionText(version, without_bids),
-         begun = false](std::string& out) mutable {
+        [auction = std::move(auction), text = AuctionText(version, without_bids), begun = false,
+         reference = std::move(reference)](std::string& out) mutable {
             if (!begun) out += R"({"auction":)";
-            begun = true;
-            if (!text.append_piece(*auction, out)) return Piece::more;
+            const std::size_t offset = out.size();
+            const bool is_last = text.append_piece(*auction, out);
+            if (!std::exchange(begun, true)) add_reference(out, offset, reference);
+            if (!is_last) return Piece::more;
             out += '}';
             return Piece::last;
         });
+}
+
+// The first member is the id, which contains no comma.
+void add_reference(std::string& json, std::size_t offset, std::string_view reference) {
+    if (reference.empty()) return;
+    std::string member = R"(,"reference":)";
+    append_json_string(member, reference);
+    json.insert(json.find(',', offset), member);
 }
 
 }  // namespace gavel

@@ -144,8 +144,13 @@ class AuctionText {
 };
 
 // {"auction": …} with status 200. A long answer is rendered while the client reads it
-// (piece_stream.h). Borrows the scheduler.
+// (piece_stream.h). `reference` is as for add_reference(). Borrows the scheduler.
 Response auction_answer(Scheduler& scheduler, std::shared_ptr<const AuctionDocument> auction,
-                        AuctionDocument::Version version, bool without_bids);
+                        AuctionDocument::Version version, bool without_bids,
+                        std::string reference = {});
+
+// Adds a member that not every reader may get to the auction object that begins at this offset of
+// the text. Does nothing if `reference` is empty.
+void add_reference(std::string& json, std::size_t offset, std::string_view reference);
 
 }  // namespace gavel

@@ -20,6 +20,9 @@ constexpr std::array<std::string_view, 12> type_names{"created", "bid",       "c
                                                       "opened",  "extended",  "retracted", "edited",
                                                       "settled", "corrected", "paused",    "live"};
 
+// No text contains this, because its quotes would be escaped.
+constexpr std::string_view reference_member = R"(,"reference":)";
+
 // Appends the members that only auctions with rules have.
 void append_rules(std::string& out, const Event& event) {
     const auto object = [&out](std::string_view name, std::string_view members) {
@@ -28,15 +31,18 @@ void append_rules(std::string& out, const Event& event) {
     };
     const bool described = event.has_description();
     if (!described && event.closing_time_us != 0) {
-        out += R"(,"closing_time":)";
+        out += R"(,"closing_time":)"sv;
         append_json_seconds(out, event.closing_time_us);
     }
-    if (described && event.status == AuctionStatus::scheduled) out += R"(,"scheduled":true)";
-    if (event.automatic) out += R"(,"automatic":true)";
-    if (event.status == AuctionStatus::bought) out += R"(,"closing":"bought")";
-    if (event.status == AuctionStatus::cancelled) out += R"(,"closing":"cancelled")";
+    if (described && event.status == AuctionStatus::scheduled) out += R"(,"scheduled":true)"sv;
+    if (event.is_sealed && event.type == Event::Type::bid) out += R"(,"sealed":true)"sv;
+    if (!event.seller.empty()) append_json_string(out += R"(,"seller":)"sv, event.seller);
+    if (!event.currency.empty()) append_json_string(out += R"(,"currency":)"sv, event.currency);
+    if (event.automatic) out += R"(,"automatic":true)"sv;
+    if (event.status == AuctionStatus::bought) out += R"(,"closing":"bought")"sv;
+    if (event.status == AuctionStatus::cancelled) out += R"(,"closing":"cancelled")"sv;
     append_payload_facts(out, event);
-    object(R"(,"terms":{)", event.rules);
+    object(R"(,"terms":{)"sv, event.rules);
     object(R"(,"moment":{)", event.rule_state);
 }
 
@@ -139,8 +145,20 @@ void append_json(std::string& text, const Event& event) {
         append_json_money(text, event.amount);
     }
     if (event.type == Event::Type::live) JSONMembers(text, false).text("summary", event.summary);
+    if (!event.reference.empty()) append_json_string(text += reference_member, event.reference);
     append_rules(text, event);
     text += '}';
+}
+
+void remove_references(std::string& json) {
+    std::string kept;
+    std::string_view rest = json;
+    for (std::size_t at = 0; (at = rest.find(reference_member)) != std::string_view::npos;) {
+        kept += rest.substr(0, at);
+        rest.remove_prefix(at + reference_member.size());
+        rest.remove_prefix(JSONReader(rest).raw().size());
+    }
+    if (!kept.empty()) json = kept.append(rest);
 }
 
 namespace {
@@ -193,6 +211,20 @@ void read_act(JSONReader& in, std::string_view name, Event::Act& act) {
     }
 }
 
+void read_terms(JSONReader& in, std::string_view name, Event& event) {
+    if (name == "reference") {
+        event.reference = in.text();
+    } else if (name == "seller") {
+        event.seller = in.text();
+    } else if (name == "currency") {
+        event.currency = in.text();
+    } else if (name == "sealed") {
+        event.is_sealed = in.raw() == "true";
+    } else {
+        read_act(in, name, event.act);
+    }
+}
+
 void read_correction(JSONReader& in, std::string_view name, Event& event) {
     if (name == "overruled") {
         event.is_overruled = in.raw() == "true";
@@ -207,7 +239,7 @@ void read_correction(JSONReader& in, std::string_view name, Event& event) {
     } else if (name == "marks") {
         event.settlement = read_members(in);
     } else {
-        read_act(in, name, event.act);
+        read_terms(in, name, event);
     }
 }
 

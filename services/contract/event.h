@@ -161,6 +161,15 @@ struct Event {
     std::string retracted_by;  // retracted
     bool has_rules() const { return !rules.empty() || !rule_state.empty(); }
 
+    // For webhooks. The reference is secret: only services get it, and no answer is made from it.
+    std::string reference;
+    std::string seller;  // if names_terms(), like the currency; "": the lot has none
+    std::string currency;
+    bool names_terms() const {
+        return type == Type::created || type == Type::closed || type == Type::ended ||
+               type == Type::settled || type == Type::corrected;
+    }
+
     // What the clerk of a live sale has done.
     struct Act {
         std::string name;        // as in the API: "open", "sell", "overrule", …
@@ -179,7 +188,7 @@ struct Event {
     // The lot is on the block, or the clerk can still undo its result.
     bool is_called() const { return stage > Stage::upcoming && stage < Stage::final; }
     bool is_led_from_room = false;  // with a stage: the clerk has entered the leading bid
-    bool is_sealed = false;         // has_description(): the bids are secret until the end
+    bool is_sealed = false;         // has_description(), bid: bids are secret until the end
     bool misses_reserve = false;    // closed, ended
     std::uint64_t sale_id = 0;      // has_description(); 0: the lot is in no sale
     // settled: the bidder to whom the house has just offered the lot ("": nobody), and the price
@@ -279,6 +288,8 @@ struct BookPage {
 // Appends the event as a JSON object.
 void append_json(std::string& out, const Event& event);
 std::string to_json_text(const Event& event);
+// Removes Event::reference from all events in this JSON text.
+void remove_references(std::string& json);
 
 // Members may have any order. Skips what later versions may add: unknown members, events of unknown
 // types, and events without a lot. Throws std::runtime_error when the text is not a page.

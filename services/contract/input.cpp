@@ -177,11 +177,11 @@ std::string read_bidder(const json& object) {
 }
 
 std::string read_bidder(const json& object, const Caller& caller) {
-    if (!caller.has_credential()) {
-        return read_text_or_number(object, "bidder", limits::max_bidder_bytes);
-    }
     const json& value = field(object, "bidder");
-    return value.is_null() || value == "" ? "" : read_bidder(object);
+    if (!caller.is_anonymous() && (value.is_null() || value == "")) return caller.name;
+    return caller.has_credential()
+               ? read_bidder(object)
+               : read_text_or_number(object, "bidder", limits::max_bidder_bytes);
 }
 
 Money read_amount(const json& object) {
@@ -246,6 +246,7 @@ std::optional<BidInput> read_usual_bid(std::string_view json, const Caller& call
         }
     });
     in.end();
+    if (bid.bidder.empty() && !caller.name.empty()) bid.bidder = caller.name;
     const bool has_bidder = !bid.bidder.empty() || caller.has_credential();
     const bool is_usual = in.ok() && has_bidder && bid.bidder.size() <= limits::max_bidder_bytes &&
                           bid.amount.units > 0;
@@ -260,12 +261,55 @@ BidInput read_bid(const JSONRequest& request) {
 namespace {
 
 constexpr std::size_t default_page = 1'000;
+constexpr std::size_t default_filtered_page = 100;
 
 AuctionStatus read_status(const std::string& text) {
     for (const auto status : {AuctionStatus::open, AuctionStatus::closed, AuctionStatus::ended}) {
         if (text == to_string(status)) return status;
     }
     throw invalid_field("status", "status must be OPEN, CLOSED or ENDED");
+}
+
+// An empty value is an error, so that a client's missing id does not select all lots.
+std::optional<std::string> read_name_query(const JSONRequest& request, const std::string& name) {
+    const auto text = request.query(name);
+    if (!text) return std::nullopt;
+    std::string normalized = normalize_input(*text);
+    if (normalized.empty()) throw invalid_field(name, name + " must be a name");
+    return normalized;
+}
+
+// The description of the API has the allowed values of `outcome` and `order`.
+void read_filters(const JSONRequest& request, AuctionListQuery& query) {
+    query.bidder = read_name_query(request, "bidder");
+    query.seller = read_name_query(request, "seller");
+    query.reference = request.query("reference");
+    query.outcome = request.query("outcome");
+    if (const auto text = request.query("ended_after")) {
+        const json time = try_parse_json(*text);
+        constexpr double latest_s = limits::max_opens_at_us / 1e6;
+        if (!time.is_number() || time < 0 || time > latest_s) {
+            throw invalid_field("ended_after", "ended_after must be a time in Unix seconds");
+        }
+        query.ended_after_us = std::llround(time.get<double>() * 1e6);
+    }
+    const std::string order = request.query("order").value_or(query.ended_after_us ? "end" : "");
+    if (order == "end") query.order = ListOrder::earliest_end;
+    if (order == "-end") query.order = ListOrder::latest_end;
+}
+
+// In an order by end, `after` is "END-ID", because the end of the last lot may move.
+void read_after(std::string_view text, AuctionListQuery& query) {
+    if (query.order == ListOrder::creation) {
+        query.after = parse_id(text);
+        if (!query.after) throw invalid_field("after", "after must be the id of an auction");
+        return;
+    }
+    const std::size_t dash = text.find('-');
+    const auto end_us = parse_number<std::int64_t>(text.substr(0, dash));
+    if (end_us && dash != std::string_view::npos) query.after = parse_id(text.substr(dash + 1));
+    if (!query.after) throw invalid_field("after", "after must be the next of the previous page");
+    query.after_end_us = end_us.value_or(0);
 }
 
 }  // namespace
@@ -291,13 +335,13 @@ AuctionListQuery AuctionListQuery::read(const JSONRequest& request) {
     query.sale_id = read_sale_query(request);
     if (const auto typed = read_search("q")) query.words.emplace(*typed);
     if (const auto name = read_search("category")) query.category = searchable_text(*name);
-    query.paged = limit || after || status || query.is_search();
-    query.limit = static_cast<std::size_t>(
-        limit.value_or(query.is_search() ? limits::max_listed_auctions : default_page));
-    if (after) {
-        query.after = parse_id(*after);
-        if (!query.after) throw invalid_field("after", "after must be the id of an auction");
-    }
+    read_filters(request, query);
+    query.paged = limit || after || status || query.is_search() || query.has_filters();
+    query.limit = query.has_filters() ? default_filtered_page
+                  : query.is_search() ? limits::max_listed_auctions
+                                      : default_page;
+    if (limit) query.limit = static_cast<std::size_t>(*limit);
+    if (after) read_after(*after, query);
     if (status) query.status = read_status(*status);
     return query;
 }

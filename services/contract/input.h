@@ -95,6 +95,8 @@ const nlohmann::json& read_bulk_bids(const nlohmann::json& object);
 // True if the client wants auctions without their bids: `?bids=0`, or `Prefer: return=minimal`.
 bool read_without_bids(const JSONRequest& request);
 
+enum class ListOrder : std::uint8_t { creation, earliest_end, latest_end };
+
 // The query of `GET /api/auctions`.
 struct AuctionListQuery {
     bool without_bids = false;  // with `bid_count` instead
@@ -109,10 +111,22 @@ struct AuctionListQuery {
     std::optional<SearchWords> words;
     std::optional<std::string> category;  // searchable_text()
 
-    bool is_search() const { return sale_id || words || category; }
+    // A list with one of these is always paged, too.
+    std::optional<std::string> bidder;  // normalised, like the seller
+    std::optional<std::string> seller;
+    std::optional<std::string> reference;
+    std::optional<std::string> outcome;          // as in JSON
+    std::optional<std::int64_t> ended_after_us;  // Unix time
+    ListOrder order = ListOrder::creation;
+    std::int64_t after_end_us = 0;  // in an order by end: that of `after`, in log time
 
-    // Reads `?limit=&after=&status=&bids=&sale_id=&q=&category=`. Throws HTTPError 400 for invalid
-    // values.
+    bool is_search() const { return sale_id || words || category; }
+    bool has_filters() const {
+        return bidder || seller || reference || outcome || ended_after_us ||
+               order != ListOrder::creation;
+    }
+
+    // Throws HTTPError 400 for invalid values.
     static AuctionListQuery read(const JSONRequest& request);
 };
 

@@ -262,6 +262,7 @@ inline constexpr std::uint64_t view_merge_pages = 250;
 inline constexpr std::size_t auction_page_bytes = 8 * 1024 * 1024;
 inline constexpr std::size_t auction_page_bids = 50'000;  // which may have to be rendered: 25 ms
 // A list without ?limit= has the newest auctions up to this number, and Gavel-Truncated.
+inline constexpr std::size_t indexed_at_once = 4'000;  // terms of lots, between bids
 inline constexpr std::uint64_t max_listed_auctions = 10'000;
 // Auctions that are over in a gateway. It forgets the oldest, and reads them from the auction
 // service when it needs them.

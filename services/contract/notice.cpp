@@ -46,7 +46,9 @@ const char* to_string(Notice::Kind kind) {
                                   "payment_undone",
                                   "refund_corrected",
                                   "ticket",
-                                  "payment_received"};
+                                  "payment_received",
+                                  "created",
+                                  "bid"};
     static_assert(names.size() == static_cast<std::size_t>(Notice::last_kind) + 1);
     return names.at(static_cast<std::size_t>(kind));
 }
@@ -187,6 +189,12 @@ Notice notice_of(const Event& event, Notice::Kind kind, std::string recipient) {
     notice.time_us = event.time_us;
     notice.recipient = std::move(recipient);
     notice.amount = event.amount;
+    JSONMembers lot(notice.lot_members);
+    if (event.names_terms()) {
+        lot.text_or_null("seller", event.seller);
+        lot.text_or_null("currency", event.currency);
+    }
+    if (!event.reference.empty()) lot.text("reference", event.reference);
     if (is_end(event)) notice.reason = reason_for(event.status);
     if (event.type == Event::Type::extended) notice.closing_time_us = event.closing_time_us;
     return notice;
@@ -195,8 +203,8 @@ Notice notice_of(const Event& event, Notice::Kind kind, std::string recipient) {
 void append_end(const Event& end, const std::string& leader,
                 const std::vector<std::string>& bidders, std::vector<Notice>& notices) {
     const std::string& winner = end.bidder;
-    notices.push_back(
-        notice_of(end, winner.empty() ? Notice::Kind::unsold : Notice::Kind::won, winner));
+    notices.push_back(winner.empty() ? notice_of(end, Notice::Kind::unsold, end.seller)
+                                     : notice_of(end, Notice::Kind::won, winner));
     for (const auto& bidder : bidders) {
         if (bidder == winner || bidder == room_bidder) continue;
         notices.push_back(notice_of(end, Notice::Kind::lost, bidder));
@@ -309,6 +317,16 @@ std::vector<Notice> notices_of(std::span<const Event> events, std::string& leade
         if (is_overrule && bidder == led.front()) notices.back().reason = Reason::overruled;
     }
     return notices;
+}
+
+std::optional<Notice> requested_notice_of(const Event& event) {
+    if (event.type == Event::Type::bid && !event.is_sealed) {
+        return notice_of(event, Notice::Kind::bid, event.bidder);
+    }
+    if (event.type != Event::Type::created) return std::nullopt;
+    Notice notice = notice_of(event, Notice::Kind::created, event.seller);
+    notice.amount = event.starting_bid;
+    return notice;
 }
 
 }  // namespace gavel

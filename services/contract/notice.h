@@ -66,16 +66,23 @@ struct Notice {
         ticket,            // only for a mail with the seats that the buyer has when it is sent
         // From format 36 on:
         payment_received,  // only for a mail; `number` is the id of the payment
+        // Only for webhooks that request them. They are not in the log, but follow from events:
+        created,
+        bid,
     };
-    static constexpr Kind last_kind = Kind::payment_received;
+    static constexpr Kind last_kind = Kind::bid;
     // The public ones.
     static constexpr Kind kinds[] = {Kind::won,      Kind::outbid,  Kind::lost,     Kind::unsold,
                                      Kind::extended, Kind::offered, Kind::corrected};
-    static constexpr Kind invoice_kinds[] = {
-        Kind::invoice_issued,   Kind::invoice_paid,   Kind::order_placed, Kind::order_voided,
-        Kind::charge_succeeded, Kind::charge_failed,  Kind::gift_receipt, Kind::refund_recorded,
-        Kind::refund_reversed,  Kind::dispute_opened, Kind::dispute_won,  Kind::dispute_lost,
-        Kind::payment_undone};
+    // Those that only a webhook gets, if it names them.
+    static constexpr Kind requested_kinds[] = {Kind::created,          Kind::bid,
+                                               Kind::invoice_issued,   Kind::invoice_paid,
+                                               Kind::order_placed,     Kind::order_voided,
+                                               Kind::charge_succeeded, Kind::charge_failed,
+                                               Kind::gift_receipt,     Kind::refund_recorded,
+                                               Kind::refund_reversed,  Kind::dispute_opened,
+                                               Kind::dispute_won,      Kind::dispute_lost,
+                                               Kind::payment_undone};
 
     enum class Reason : std::uint8_t {
         none,
@@ -119,7 +126,14 @@ struct Notice {
     Money amount;                      // the price; offered: what the lot would cost the recipient
     std::int64_t closing_time_us = 0;  // extended: the new end, Unix time
 
-    bool is_about_invoice() const { return kind >= Kind::invoice_issued; }
+    // The lot's seller, currency and reference, as members of a JSON object. Only for webhooks.
+    std::string lot_members;
+
+    // Nobody else is meant to get it. The notice of an unsold lot is also for those who follow it.
+    bool is_personal() const { return !recipient.empty() && kind != Kind::unsold; }
+    bool is_about_invoice() const {
+        return kind >= Kind::invoice_issued && kind <= Kind::payment_received;
+    }
     static constexpr bool is_about_card(Kind of_kind) {
         return of_kind == Kind::charge_succeeded || of_kind == Kind::charge_failed ||
                of_kind == Kind::order_paid;
@@ -191,5 +205,8 @@ using BiddersOf = std::function<std::vector<std::string>()>;
 // after it, gets one `outbid`. There is no notice for a bidder who leads again after a retraction.
 std::vector<Notice> notices_of(std::span<const Event> events, std::string& leader,
                                const BiddersOf& bidders);
+
+// The notice `created` or `bid` of this event; nothing for other events, and for a sealed bid.
+std::optional<Notice> requested_notice_of(const Event& event);
 
 }  // namespace gavel

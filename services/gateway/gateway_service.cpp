@@ -32,13 +32,13 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
               {host.random(), std::move(has_replicas), clients.coordinator, clients.behind_bidding,
                &loop_}),
       cluster_(loop_, clients.auctions, std::move(nodes), clients.public_peers, clients.encryption),
-      status_({host, view_, hub_, services_behind(clients)}),
+      status_({host, view_, hub_, services_behind(clients), clients.access == AccessMode::tokens}),
       health_({host, cluster_, status_, clients.auctions, clients.accounts,
                client_named(clients.listed, "notifier service"), clients.setup.service,
                clients.watched.coordinators, [this] { return readiness().status == 200; },
                clients.watched.own_node, &writes_.bid_failures()}),
       audit_(loop_, clients.accounts),
-      lookup_(clients.auctions),
+      lookup_(clients.auctions, clients.access),
       gate_(std::make_unique<RouteGate>(host, lookup_, writes_, clients.access,
                                         clients.cluster_secret)),
       go_(*gate_, loop_, view_, writes_, clients.history, audit_),
@@ -55,11 +55,11 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
       converter_(host.make_thread("jpeg", {.background = true})),
       images_(*gate_, loop_, clients.auctions, writes_, *converter_),
       activity_(host, view_, hub_),
-      settlement_(*gate_, loop_, clients.auctions, people_),
+      settlement_(*gate_, loop_, clients.auctions, people_, lookup_),
       relay_(*gate_, clients.auctions, clients_.listed, view_, writes_),
       invoices_(*gate_, view_, writes_, relay_),
       sales_(*gate_, {host, relay_, clients.auctions, clients.public_url, clients.is_url_set}),
-      history_(*gate_, {relay_, clients.auctions, clients.history, writes_}),
+      history_(*gate_, {relay_, clients.auctions, clients.history, writes_, lookup_}),
       mails_(*gate_, {relay_, people_}),
       auctions_(*gate_, loop_, view_, writes_, relay_, activity_),
       stream_(*gate_, view_, hub_, lookup_, clients.access),
@@ -77,6 +77,7 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
              &withdrawals_, &go_}) {
         router().include(handler->router());
     }
+    if (clients.access == AccessMode::tokens) hub_.keep_notices_private();
     relay_.forward_all_but(router());
     router().include(relay_.router());
     view_.when_log_lost([this] { writes_.forget_acknowledged(); });

@@ -46,12 +46,12 @@ std::string name_of_command(std::string_view record) {
 void add_settings(const AuctionNode::Options* options, const JSONRequest& request,
                   const Responder& respond, const Router::Route& next) {
     const bool has_key = !options->stripe.secret_key.empty();
-    const bool is_open = options->access == AccessMode::open;
-    next.answer(request, Responder([has_key, is_open, respond](Response answer) {
+    const char* const access = to_string(options->access);
+    next.answer(request, Responder([has_key, access, respond](Response answer) {
                     if (answer.status != 200) return respond(std::move(answer));
                     nlohmann::json status = parse_json(answer.body);
                     status["cards"] = has_key ? "on" : "off";
-                    status["access"] = is_open ? "open" : "accounts";
+                    status["access"] = access;
                     answer.body = json_text(status);
                     respond(std::move(answer));
                 }));
@@ -142,7 +142,6 @@ StateMachine& AuctionNode::open(const LogNode::Opening& opening, std::uint8_t fo
                      .on_setup = options_.on_setup});
     auction_handler_ = std::make_unique<auction::AuctionHandler>(
         *attachments_, options_.access, options_.max_image_bytes, options_.stripe);
-    auction_handler_->set_name_check(options_.name_check);
     two_phase::guard_participant_routes(*auction_handler_);
     agreement_ = std::make_unique<ClusterAgreement>(
         ClusterAgreement::Parts{.node = *node_,

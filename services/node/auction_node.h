@@ -58,7 +58,6 @@ class AuctionNode : public JSONRequestHandler {
         std::function<void(const auction::Command&, std::string_view)> check_record = {};
         bool has_own_gateway = false;
         std::int64_t earlier_served_us = 0;
-        auction::NameCheck name_check = {};
         auction::StripeSettings stripe = {};
         // Called once house() and all routes exist.
         std::function<void()> on_open = {};

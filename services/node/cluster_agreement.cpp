@@ -94,7 +94,8 @@ Task<> ClusterAgreement::ask(LogNode::Id node, std::shared_ptr<Round> round) {
                           {"log_time_is_guess", round->is_guess},
                           {"disputed_us", house_.clock().disputed_unix_us()},
                           {"agreed_rules_version", rules_.agreed()},
-                          {"requires_accounts", requires_accounts()}};
+                          {"requires_accounts", requires_accounts()},
+                          {"requires_tokens", auctions_.mode() == AccessMode::tokens}};
     add_served(values, house_.outages().served());
     ServiceRequest request{"POST", "/clock", json_text(values)};
     request.timeout_ms = clock_exchange_ms;
@@ -210,7 +211,8 @@ Response ClusterAgreement::clock(const JSONRequest& request) {
                           {"disputed_us", time.disputed_unix_us()},
                           {"rules_version", auction::Command::current_rules_version},
                           {"agreed_rules_version", rules_.agreed()},
-                          {"requires_accounts", requires_accounts()}};
+                          {"requires_accounts", requires_accounts()},
+                          {"requires_tokens", auctions_.mode() == AccessMode::tokens}};
     add_served(answer, house_.outages().served());
     if (time.is_running()) answer["log_time_us"] = time.now_us();
     return JSONResponse(200, answer);
@@ -221,15 +223,19 @@ bool ClusterAgreement::requires_accounts() const {
 }
 
 // The leader decides who may bid, and any node can become the leader. So if another node requires
-// accounts, this one does too. Otherwise a node that was started without the others' ACCESS or
-// PUBLIC_URL would open the auctions to everybody.
+// accounts or bidder tokens, this one does too. Otherwise a node that was started without the
+// others' settings would open the auctions to everybody.
 void ClusterAgreement::compare_access(const nlohmann::json& other_node) {
-    if (requires_accounts() || !other_node.value("requires_accounts", false)) return;
-    auctions_.set_mode(AccessMode::accounts);
+    const AccessMode other = other_node.value("requires_accounts", false) ? AccessMode::accounts
+                             : other_node.value("requires_tokens", false) ? AccessMode::tokens
+                                                                          : AccessMode::open;
+    if (other <= auctions_.mode()) return;
+    auctions_.set_mode(other);
     service_logger("auction_service")
         ->warn(
-            "only people with an account can bid, because another machine of the cluster has "
-            "this setting; start this one with the same ACCESS and PUBLIC_URL");
+            "only people with {} can bid, because another machine of the cluster has this "
+            "setting; start this one with the same ACCESS, PUBLIC_URL and BIDDER_TOKEN_KEY",
+            other == AccessMode::accounts ? "an account" : "a bidder token or an account");
 }
 
 // Sets `needs_account` on the lots that are already open. New lots get this flag from the command

@@ -30,9 +30,10 @@ Failures FailedDeliveries::share(std::int64_t webhook) {
         std::string("SELECT attempts, ") + notice_columns +
             " FROM deliveries INDEXED BY failed_deliveries JOIN notices ON notices.id = notice_id"
             " WHERE webhook_id = ?1 AND state = 2"
-            " ORDER BY kind IN (?2, ?3, ?4), notice_id DESC LIMIT ?5",
+            " ORDER BY kind IN (?2, ?3, ?4, ?5), notice_id DESC LIMIT ?6",
         webhook, static_cast<int>(Notice::Kind::outbid), static_cast<int>(Notice::Kind::extended),
-        static_cast<int>(Notice::Kind::prolonged), max_shared_failures);
+        static_cast<int>(Notice::Kind::prolonged), static_cast<int>(Notice::Kind::bid),
+        max_shared_failures);
     while (rows.step()) {
         if (failures.size() >= max_shared_failures) continue;
         failures[notice_key(NoticeRow(rows, 1))] = static_cast<int>(rows.column_int(0));

@@ -18,7 +18,11 @@ namespace gavel::notifier {
 namespace {
 
 constexpr NoticeKinds winners = bit_of(Notice::Kind::won);
+constexpr NoticeKinds only_if_requested = bit_of(Notice::Kind::created) | bit_of(Notice::Kind::bid);
 static_assert(static_cast<int>(Notice::Kind::outbid) == 1);
+
+// Notice::lot_members
+constexpr const char* lot_column = "ALTER TABLE notices ADD COLUMN lot TEXT NOT NULL DEFAULT '';";
 
 const std::string& schema() {
     // Notices of kind 1, outbid, are in no index, because there are very many.
@@ -40,7 +44,7 @@ const std::string& schema() {
             WHERE kind <> 1;
         CREATE INDEX notices_by_auction ON notices(auction_id, id) WHERE kind <> 1;
     )") + AuctionStandings::schema + WebhookStore::schema +
-                                    FailedDeliveries::schema + NoticeNumbers::schema;
+                                    FailedDeliveries::schema + NoticeNumbers::schema + lot_column;
     return text;
 }
 
@@ -72,9 +76,10 @@ constexpr const char* to_version_5 = R"(
 ViewFile::Format format() {
     ViewFile::Format made;
     made.schema.application_id = 0x47564c4e;  // "GVLN"
-    made.schema.migrations = {.oldest_version = 2,
-                              .steps = {to_version_3, to_version_4, to_version_5,
-                                        FailedDeliveries::schema, NoticeNumbers::schema}};
+    made.schema.migrations = {
+        .oldest_version = 2,
+        .steps = {to_version_3, to_version_4, to_version_5, FailedDeliveries::schema,
+                  NoticeNumbers::schema, lot_column}};
     made.tables = schema();
     made.check = "SELECT max(id) FROM notices";
     made.name = "notices";
@@ -99,6 +104,7 @@ NoticeRow::NoticeRow(const Statement& row, int first)
     read_subject(static_cast<std::uint64_t>(row.column_int(first + 5)), row.column_bytes(first + 9),
                  notice);
     notice.closing_time_us = row.column_int(first + 10);
+    notice.lot_members = row.column_bytes(first + 12);
 }
 
 std::string NoticeRow::json() const {
@@ -134,6 +140,7 @@ std::string NoticeRow::message() const {
         append_number(body.begin("position"), notice.index);
         std::string data;
         append_members(data, notice);
+        if (!notice.lot_members.empty()) (data += ',') += notice.lot_members;
         body.object("data").members(data);
     });
 }
@@ -166,7 +173,7 @@ AuctionStandings::AuctionStandings(Database& database)
 
 void AuctionStandings::apply(const FeedPage& page, NoticeKinds wanted,
                              const std::function<void(const Notice&)>& emit) {
-    wants_outbid_ = (wanted & bit_of(Notice::Kind::outbid)) != 0;
+    wanted_ = wanted;
     touched_.clear();
     // After a failed transaction the cache has the changes of a page that is not in the file.
     const bool was_committed = std::exchange(is_committed_, false);
@@ -198,11 +205,15 @@ void AuctionStandings::apply_entry(std::span<const Event> events,
     Standing& standing = touch(auction);
     std::size_t bids = 0;
     for (const auto& event : events) {
+        if ((wanted_ & only_if_requested) != 0) {
+            if (const auto notice = requested_notice_of(event)) emit(*notice);
+        }
         if (event.type != Event::Type::bid) continue;
         add_bidder(standing, event.bidder);
         ++bids;
     }
-    if (bids == events.size() && !wants_outbid_) {  // most entries: there is no notice
+    const bool wants_outbid = (wanted_ & bit_of(Notice::Kind::outbid)) != 0;
+    if (bids == events.size() && !wants_outbid) {  // most entries: there is no notice
         standing.leader = events.back().bidder;
         return;
     }
@@ -293,8 +304,8 @@ NoticeStore::NoticeStore(const std::string& path)
     : file_(path, format()),
       insert_(file_.database(),
               "INSERT INTO notices(log_id, idx, n, kind, auction_id, recipient, amount_units,"
-              " time_us, reason, closing_time_us, number)"
-              " VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)"
+              " time_us, reason, closing_time_us, number, lot)"
+              " VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12)"
               " ON CONFLICT DO NOTHING"),
       count_changes_(file_.database(), "SELECT changes()"),
       standings_(file_.database()),
@@ -352,8 +363,13 @@ void NoticeStore::add_notices(const FeedPage& page) {
         }
     };
     const bool needs_all = mailed_since || pushed_since || numbers.has_timed();
-    standings_.apply(page, needs_all ? all_kinds() : webhooks_.wanted(), [&](const Notice& notice) {
+    const NoticeKinds wanted = webhooks_.wanted() | (needs_all ? all_kinds() : 0);
+    standings_.apply(page, wanted, [&](const Notice& notice) {
         add_messages_through(notice.index);
+        if (const NoticeKinds kind = bit_of(notice.kind) & only_if_requested; kind != 0) {
+            if ((webhooks_.wanted(notice.index) & kind) != 0) insert(page, notice, numbers);
+            return;
+        }
         numbers.pass(notice);
         const bool is_mailed = mailed_since && notice.index > *mailed_since;
         const bool is_pushed = pushed_since && notice.index > *pushed_since;
@@ -399,7 +415,7 @@ void NoticeStore::insert(const FeedPage& page, const Notice& notice, NoticeNumbe
     insert_.bind(4, static_cast<std::int64_t>(notice.kind)).bind(5, subject.id);
     insert_.bind_text(6, notice.recipient).bind(7, notice.amount.units);
     insert_.bind(8, notice.time_us).bind_text(9, subject.detail).bind(10, notice.closing_time_us);
-    insert_.bind(11, numbers.of(notice)).run();
+    insert_.bind(11, numbers.of(notice)).bind_text(12, notice.lot_members).run();
     const Resetting resetting(count_changes_);
     if (count_changes_.step() && count_changes_.column_int(0) > 0) numbers.stored(notice);
 }
@@ -434,7 +450,7 @@ std::string NoticeStore::read(const NoticeQuery& query) {
                                          " LIMIT ?2");
     // One more than the limit shows whether another page follows.
     rows.bind(1, query.after.value_or(0)).bind(2, std::uint64_t{query.limit} + 1);
-    rows.bind(4, std::int64_t{kinds});
+    rows.bind(4, kinds);
     if (query.auction_id) rows.bind(3, *query.auction_id);
     if (query.recipient) rows.bind_text(5, *query.recipient);
     std::vector<std::string> notices;

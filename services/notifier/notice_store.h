@@ -23,7 +23,7 @@ namespace gavel::notifier {
 inline constexpr const char* notice_columns =
     "notices.id, notices.log_id, notices.idx, notices.n, notices.kind, notices.auction_id,"
     " notices.recipient, notices.amount_units, notices.time_us, notices.reason,"
-    " notices.closing_time_us, notices.number";
+    " notices.closing_time_us, notices.number, notices.lot";
 
 // A notice in the file.
 struct NoticeRow {
@@ -53,8 +53,8 @@ class AuctionStandings {
 
     explicit AuctionStandings(Database& database);
 
-    // Stores the changes that follow from a page and passes its notices to `emit`; notices of the
-    // kind outbid only if `wanted` has them. REQUIRES: within a transaction
+    // Stores the changes that follow from a page and passes its notices to `emit`; those of the
+    // kinds outbid, created and bid only if `wanted` has them. REQUIRES: within a transaction
     void apply(const FeedPage& page, NoticeKinds wanted,
                const std::function<void(const Notice&)>& emit);
     // Within `emit`: the bidders of an open auction who do not lead.
@@ -94,7 +94,7 @@ class AuctionStandings {
     std::unordered_map<Auction, Standing> standings_;
     std::vector<Auction> touched_;
     std::size_t known_count_ = 0;  // the sum of all known_bidders
-    bool wants_outbid_ = false;
+    NoticeKinds wanted_ = 0;
     std::string log_id_;  // of the last page
     bool is_committed_ = true;
 };
@@ -112,7 +112,8 @@ struct NoticeQuery {
 // The notifier's file: notices, webhooks, and the index that the feed has reached. A transaction
 // stores a page with its index, so a page that arrives again adds no notice. Notices of winners
 // stay forever; of the others the newest limits::max_other_notices stay. Notices of the kind outbid
-// are stored only for webhooks that request them, and for mails. Fails as ViewFile does.
+// are stored only for webhooks that request them, and for mails; those of the kinds created and bid
+// only for such webhooks. Fails as ViewFile does.
 class NoticeStore : public FeedStore {
   public:
     // See ViewFile.

@@ -56,14 +56,14 @@ std::string read_url(const json& object, bool allow_private) {
     return text;
 }
 
-// Those of invoices are private, so only webhooks can have them.
+// Only webhooks can have the requested kinds.
 NoticeKinds bit_named(std::string_view name, bool is_for_webhook) {
     if (const auto kind = parse_notice_kind(name)) return bit_of(*kind);
     std::string known;
     for (const auto kind : Notice::kinds) {
         known += std::string(known.empty() ? "" : ", ") + to_string(kind);
     }
-    for (const auto kind : Notice::invoice_kinds) {
+    for (const auto kind : Notice::requested_kinds) {
         if (!is_for_webhook) break;
         if (name == to_string(kind)) return bit_of(kind);
         known += std::string(", ") + to_string(kind);
@@ -211,7 +211,7 @@ nlohmann::ordered_json webhook_json(const Webhook& webhook, bool with_secret) {
         if ((webhook.kinds & bit_of(kind)) != 0) kinds.push_back(to_string(kind));
     };
     for (const auto kind : Notice::kinds) add(kind);
-    for (const auto kind : Notice::invoice_kinds) add(kind);
+    for (const auto kind : Notice::requested_kinds) add(kind);
     const bool is_on = webhook.off_reason.empty();
     nlohmann::ordered_json out{{"id", webhook.id},
                                {"url", webhook.url},

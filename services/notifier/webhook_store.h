@@ -22,7 +22,7 @@ namespace gavel::notifier {
 struct NoticeRow;
 
 // A set of notice kinds: one bit for each.
-using NoticeKinds = std::uint32_t;
+using NoticeKinds = std::uint64_t;
 static_assert(static_cast<std::size_t>(Notice::last_kind) < 8 * sizeof(NoticeKinds));
 
 constexpr NoticeKinds bit_of(Notice::Kind kind) {

@@ -38,7 +38,6 @@
 #include "common/storage/files.h"
 #include "common/storage/sqlite.h"
 #include "common/web/trusted_client.h"
-#include "services/auction/api/accounts/bidder_tokens.h"
 #include "services/auction/book/command.h"
 #include "services/auction/proofs/proof_check.h"
 #include "services/backup/backup.h"
@@ -51,6 +50,7 @@
 #include "services/backup/volumes/restore_volumes.h"
 #include "services/contract/account.h"
 #include "services/contract/api/nearest_name.h"
+#include "services/contract/bidder_tokens.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/history/history_store.h"
 #include "services/runner/commands/confirm_restore.h"
@@ -155,7 +155,7 @@ void print_token(const std::string& name, const std::string& seconds) {
         throw ConfigError("the lifetime of a token must be 1 to " + std::to_string(max_seconds) +
                           " seconds");
     }
-    std::cout << auction::make_bidder_token(key, name, wall_clock_us() / 1'000'000 + lasts) << "\n";
+    std::cout << make_bidder_token(key, name, wall_clock_us() / 1'000'000 + lasts) << "\n";
 }
 
 // `account` is house_account for the link of a new operator.

@@ -10,6 +10,7 @@
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
 #include "common/logging/logging.h"
+#include "services/contract/bidder_tokens.h"
 #include "services/contract/limits.h"
 #include "services/contract/mail_texts.h"
 #include "services/gateway/backend/bidding_detour.h"
@@ -267,7 +268,7 @@ gateway::GatewayService::Watched Process::watched_parts() {
         coordinators.push_back({url.authority(), &client_for(nullptr, url)});
     }
     const bool knows_accounts = accounts_ || !is_unset(row_of(Service::accounts).url_setting);
-    return {std::move(coordinators), !knows_accounts && settings_.access == AccessMode::open,
+    return {std::move(coordinators), !knows_accounts && settings_.access != AccessMode::accounts,
             [this] { return auction_node_ ? auction_node_->id() : 0; }};
 }
 
@@ -332,11 +333,15 @@ void Process::listen(const JSONRequestHandler& handler, std::uint16_t port, Midd
         report(page);
         return page.text();
     };
+    if (settings_.access == AccessMode::tokens) {
+        parts.name_of_token = [this](std::string_view token) {
+            return name_in_bidder_token(token, settings_.bidder_token_key,
+                                        host_.wall_clock_us() / 1'000'000);
+        };
+    }
     middlewares_.push_back(std::make_unique<Middleware>(std::move(parts)));
-    token_handlers_.push_back(
-        std::make_unique<BidderTokenHandler>(handler, !settings_.bidder_token_key.empty()));
-    metrics_handlers_.push_back(std::make_unique<MetricsHandler>(*token_handlers_.back(), loop_,
-                                                                 auctions_client(), metrics));
+    metrics_handlers_.push_back(
+        std::make_unique<MetricsHandler>(handler, loop_, auctions_client(), metrics));
     const std::size_t max_connections =
         std::max(limits::max_connections,
                  settings_.max_subscribers + limits::connections_beside_subscribers);

@@ -28,7 +28,6 @@
 #include "services/importers/release_0_2/stored_links.h"
 #include "services/node/auction_node.h"
 #include "services/runner/leader_wait.h"
-#include "services/runner/ports/bidder_token_handler.h"
 #include "services/runner/ports/metrics_handler.h"
 #include "services/settings/settings.h"
 
@@ -140,6 +139,9 @@ class Process {
     void make_coordinator();
     // Logs who may do what.
     void log_access() const;
+    // With bidder tokens, only other services may call this route of a service's own port.
+    void close_with_tokens(JSONRequestHandler& service, const char* method,
+                           const char* pattern) const;
     // Adds the routes of a participant of two-phase commit.
     const JSONRequestHandler& with_two_phase_routes(const JSONRequestHandler& service);
     // The path of the database of a view.
@@ -188,7 +190,6 @@ class Process {
     std::unique_ptr<two_phase::CoordinatorService> coordinator_;
     std::vector<std::unique_ptr<two_phase::ParticipantHandler>> participants_;
     std::vector<std::unique_ptr<BatchHandler>> batch_handlers_;
-    std::vector<std::unique_ptr<BidderTokenHandler>> token_handlers_;
     std::vector<std::unique_ptr<MetricsHandler>> metrics_handlers_;
     std::unique_ptr<RateLimiter> limiter_;  // null: no limit
     UnreadResponses unread_answers_{loop_};

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "common/logging/logging.h"
-#include "services/auction/api/accounts/bidder_tokens.h"
 #include "services/gateway/backend/presence.h"
 #include "services/importers/release_0_1/log.h"
 #include "services/importers/release_0_1/raft_messages.h"
@@ -77,8 +76,6 @@ void Process::make_auction_service() {
     }
     auctions_in_memory_ = std::make_unique<auction::AuctionService>(
         host_, settings_.access, settings_.stripe, settings_.runs(Service::gateway));
-    auctions_in_memory_->set_name_check(
-        auction::bidder_token_check(settings_.bidder_token_key, host_));
     auto& handler = auctions_in_memory_->handler();
     two_phase::guard_participant_routes(handler);
     listen_to_services(handler, settings_.auction_port, report_of(*auctions_in_memory_));
@@ -108,7 +105,6 @@ void Process::make_auction_node() {
     options.images_path = settings_.data_dir + "/images.db";
     options.people_path = settings_.data_dir + "/people.db";
     options.max_image_bytes = settings_.max_image_bytes;
-    options.name_check = auction::bidder_token_check(settings_.bidder_token_key, host_);
     options.on_setup = [this] {
         if (house_settings_) house_settings_->read_node();
     };
@@ -143,6 +139,17 @@ std::string Process::view_path(const std::string& name) const {
     return auctions_in_memory_ ? ":memory:" : settings_.data_dir + "/" + name;
 }
 
+void Process::close_with_tokens(JSONRequestHandler& service, const char* method,
+                                const char* pattern) const {
+    if (settings_.access != AccessMode::tokens) return;
+    service.router().decorate(
+        method, pattern,
+        [](const JSONRequest& request, const Responder& respond, const Router::Route& next) {
+            require_from_service(request);
+            next.answer(request, respond);
+        });
+}
+
 void Process::make_history_service() {
     release_0_1::refuse_running(view_path("history.db"));
     auto& auctions = auctions_client();
@@ -150,6 +157,7 @@ void Process::make_history_service() {
         host_, auctions,
         history::HistoryOptions{view_path("history.db"),
                                 [this](const std::string& why) { end_at_once(why); }});
+    close_with_tokens(*history_, "POST", "/events");
     listen_to_services(with_two_phase_routes(*history_), settings_.history_port,
                        report_of(*history_, {view_path("history.db")}));
     history_->start();
@@ -197,8 +205,9 @@ void Process::make_notifier_service() {
         .may_call_webhooks = [this] { return !auction_node_ || auction_node_->leads(); },
         .accounts = &client_for(accounts_.get(), settings_.accounts_url)};
     release_0_1::refuse_running(path);
-    start_listed(Service::notifier,
-                 std::make_shared<notifier::NotifierService>(host_, auctions, options), {path});
+    const auto service = std::make_shared<notifier::NotifierService>(host_, auctions, options);
+    close_with_tokens(*service, "GET", "/notifications");
+    start_listed(Service::notifier, service, {path});
 }
 
 void Process::make_bidding_service() {
@@ -269,6 +278,8 @@ void Process::log_access() const {
     const auto logger = service_logger("gavel");
     if (settings_.access == AccessMode::accounts) {
         logger->info("accounts: everybody can read; only people with an account can bid");
+    } else if (settings_.access == AccessMode::tokens) {
+        logger->info("tokens: bidding and selling need a bidder token or an account");
     } else if (settings_.guard.open_to_all) {
         logger->warn(
             "ACCESS=open: everybody who reaches this server can bid under any name; "

@@ -99,10 +99,9 @@ std::string parse_origin(const std::string& text) {
     return origin_of(url);
 }
 
-// With accounts, the limit of an address is that of several accounts.
+// On the Internet, the limit of an address is that of several accounts.
 void set_rate_limits(Settings& settings, RateLimit account) {
-    const std::uint64_t factor =
-        settings.access == AccessMode::accounts ? limits::accounts_of_address : 1;
+    const std::uint64_t factor = settings.guard.serves_internet ? limits::accounts_of_address : 1;
     settings.rate_limits = RateLimiter::Options{
         .account = account, .address = {account.per_second * factor, account.burst * factor}};
 }
@@ -192,12 +191,14 @@ void check_provider(const Environment&, Settings& to) {
 }
 
 void access(const SettingValue& in, Settings& to) {
-    to.guard.has_accounts = in.text == "accounts";
+    if (in.text == "accounts") to.access = AccessMode::accounts;
+    if (in.text == "tokens") to.access = AccessMode::tokens;
+    to.guard.serves_internet = to.access != AccessMode::open;
     to.guard.open_to_all = in.text == "open";
-    if (in.text.empty() || to.guard.has_accounts || to.guard.open_to_all) return;
+    if (in.text.empty() || to.guard.serves_internet || to.guard.open_to_all) return;
     throw ConfigError(
-        "ACCESS must be accounts, open, or unset to serve private networks only; not \"" + in.text +
-        "\"");
+        "ACCESS must be accounts, tokens, open, or unset to serve private networks only; not \"" +
+        in.text + "\"");
 }
 
 void public_url(const SettingValue& in, Settings& to) {
@@ -217,7 +218,7 @@ void public_url(const SettingValue& in, Settings& to) {
 void settle_access(const Environment& environment, Settings& to) {
     RequestGuard::Options& guard = to.guard;
     if (to.is_on_internet() && !guard.open_to_all) {
-        guard.has_accounts = true;
+        if (!std::exchange(guard.serves_internet, true)) to.access = AccessMode::accounts;
         if (to.public_url.starts_with("http://")) {
             throw ConfigError(
                 "PUBLIC_URL must begin with https://, since people sign in there, not \"" +
@@ -226,12 +227,16 @@ void settle_access(const Environment& environment, Settings& to) {
     }
     for (const char* name : {"BIND_ADDRESS", "FRONTEND_BIND_ADDRESS"}) {
         const std::string address = environment.text(name, "");
-        if (guard.open_to_all || guard.has_accounts || !is_public(address)) continue;
+        if (guard.open_to_all || guard.serves_internet || !is_public(address)) continue;
         throw ConfigError(name + ('=' + address) +
                           " is a public address: set ACCESS=accounts, or ACCESS=open to let "
                           "everybody bid under any name");
     }
-    to.access = guard.has_accounts ? AccessMode::accounts : AccessMode::open;
+    const bool has_key = !environment.secret("BIDDER_TOKEN_KEY").empty();
+    if (to.access == AccessMode::tokens && !has_key) {
+        throw ConfigError("ACCESS=tokens needs BIDDER_TOKEN_KEY, with which your site signs them");
+    }
+    if (to.access == AccessMode::open && has_key) to.access = AccessMode::tokens;
     if (is_public(to.bind_address)) guard.own_address = AddressSet::parse(to.bind_address);
 }
 
@@ -245,7 +250,7 @@ void cors_origins(const SettingValue& in, Settings& to) {
 // A process that takes part in Raft or two-phase commit never falls back. Neither do backups and
 // commands, which have a ClusterTLS of their own.
 void settle_other_secret(const Environment& environment, Settings& to) {
-    const bool is_strict = to.access == AccessMode::accounts || environment.find("CLUSTER_TLS") ||
+    const bool is_strict = to.access != AccessMode::open || environment.find("CLUSTER_TLS") ||
                            environment.find("CLUSTER_TOKEN");
     if (is_strict || to.service == Service::all || to.service == Service::backup ||
         to.service == Service::raft_node || to.service == Service::two_phase_coordinator) {
@@ -324,7 +329,7 @@ void push_contact(const SettingValue& in, Settings& to) {
 }
 
 void rate_limit(const SettingValue& in, Settings& to) {
-    if (!in.is_set && to.access != AccessMode::accounts) return;
+    if (!in.is_set && !to.guard.serves_internet) return;
     const auto per_second = static_cast<std::uint64_t>(in.number(1, max_rate));
     set_rate_limits(to, {per_second, per_second});
 }

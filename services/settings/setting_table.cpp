@@ -223,8 +223,8 @@ std::vector<SettingRow> make_setting_table() {
          "secret with the rights of an operator, for Authorization: Bearer", none,
          [](In in, Settings& to) { to.secrets.admin = in.secret(); }});
     add({"BIDDER_TOKEN_KEY", Topic::access,
-         "signs the tokens of gavel token; with open access, maximum bids, hidden bids, "
-         "retractions and sellers then need the token of their name", none,
+         "signs bidder tokens, as gavel token does; without an account, each write and each "
+         "private read then needs the token of its name", none,
          [](In in, Settings& to) { to.bidder_token_key = in.secret(); }});
     add({"OIDC_ISSUER", Topic::access,
          "URL of an OpenID Connect provider at which people can sign in", none,
@@ -239,8 +239,8 @@ std::vector<SettingRow> make_setting_table() {
          [](In in, Settings& to) { to.webhook_allow_private = in.flag(); }});
 
     add({"ACCESS", {Topic::access, -1},
-         "accounts: only people with an account can bid; open: everybody can, from any address and "
-         "under any name",
+         "accounts: only people with an account can bid; tokens: so can the holders of bidder "
+         "tokens; open: everybody can, from any address and under any name",
          described("accounts if PUBLIC_URL is on the Internet, else open for private networks"),
          read::access, on_page_with_restart(setup_part::access)});
     add({"PUBLIC_URL", Topic::addresses, "URL of the dashboard for browsers; it may have a path",

@@ -13,11 +13,13 @@ namespace {
 
 // The warning for a POST to this route, or "refused PATH".
 std::string verdict_on(std::string_view pattern, const std::string& body,
-                       const std::string& query = "", const Headers& headers = {}) {
+                       const std::string& query = "", const Headers& headers = {},
+                       const Caller& caller = {}) {
     try {
+        JSONRequest request("POST", "/" + query, body, headers);
+        request.set_caller(caller);
         Headers warned;
-        add_warnings(warned, check_request(operation_at("POST", pattern),
-                                           JSONRequest("POST", "/" + query, body, headers)));
+        add_warnings(warned, check_request(operation_at("POST", pattern), request));
         return std::string(warned.find(warning_header).value_or(""));
     } catch (const HTTPError& error) {
         return "refused " + std::string(error.headers().find(param_header).value_or(""));
@@ -57,8 +59,8 @@ TEST_CASE("they are strict for a client that prefers it, or that has a bidder's 
         return verdict_on("/api/auctions", R"({"nmae":5})", "", {{name, value}});
     };
     CHECK(with("Prefer", "return=minimal, handling=strict") == "refused nmae");
-    CHECK(with(bidder_token_header, "616e6e.2113584461.efcb") == "refused nmae");
-    CHECK(with(bidder_token_header, "eyJhbGci.eyJzdWIi.SflKxw") == "nmae is ignored: use name");
+    CHECK(verdict_on("/api/auctions", R"({"nmae":5})", "", {}, {.name = "ann"}) == "refused nmae");
+    CHECK(with("Authorization", "Bearer for.a.proxy") == "nmae is ignored: use name");
 }
 
 TEST_CASE("they are strict once a field decides the price or the winner") {

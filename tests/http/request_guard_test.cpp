@@ -175,8 +175,8 @@ TEST_CASE("a port for services refuses browsers, also for reads") {
 }
 
 TEST_CASE("with accounts every client is served, but a port for services needs the secret") {
-    const RequestGuard for_clients = with({.has_accounts = true});
-    const RequestGuard for_services = with({.has_accounts = true, .is_for_services = true});
+    const RequestGuard for_clients = with({.serves_internet = true});
+    const RequestGuard for_services = with({.serves_internet = true, .is_for_services = true});
     for (const char* peer : {"127.0.0.1", "8.8.8.8"}) {
         CAPTURE(peer);
         CHECK(status_for(for_clients, "POST", {}, peer) == 0);

@@ -285,9 +285,30 @@ TEST_CASE("people need accounts if ACCESS says so, or if the dashboard is on the
         CAPTURE(row.public_url);
         const auto settings = read({{"ACCESS", row.access}, {"PUBLIC_URL", row.public_url}});
         CHECK(settings.access == row.mode);
-        CHECK(settings.guard.has_accounts == (row.mode == AccessMode::accounts));
+        CHECK(settings.guard.serves_internet == (row.mode == AccessMode::accounts));
         CHECK(settings.guard.open_to_all == (std::string(row.access) == "open"));
     }
+}
+
+TEST_CASE("the key of bidder tokens neither widens who is served nor lifts accounts") {
+    const auto with_key = [](const char* access, const char* public_url = "") {
+        return read({{"ACCESS", access},
+                     {"PUBLIC_URL", public_url},
+                     {"BIDDER_TOKEN_KEY", "a key of sixteen bytes"}});
+    };
+    CHECK(with_key("").access == AccessMode::tokens);
+    CHECK_FALSE(with_key("").guard.serves_internet);
+    CHECK_FALSE(with_key("").guard.open_to_all);
+    CHECK(with_key("open").access == AccessMode::tokens);
+    CHECK(with_key("accounts").access == AccessMode::accounts);
+    CHECK(with_key("", "https://auctions.example.org").access == AccessMode::accounts);
+    const auto site = with_key("tokens", "https://auctions.example.org");
+    CHECK(site.access == AccessMode::tokens);
+    CHECK(site.guard.serves_internet);
+    CHECK(site.rate_limits.has_value());
+    CHECK_THROWS_WITH(read({{"ACCESS", "tokens"}}), doctest::Contains("needs BIDDER_TOKEN_KEY"));
+    CHECK_THROWS_WITH(with_key("tokens", "http://auctions.example.org"),
+                      doctest::Contains("https://"));
 }
 
 TEST_CASE("on the Internet, people sign in over HTTPS only") {

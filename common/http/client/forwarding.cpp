@@ -17,8 +17,6 @@ constexpr std::string_view passed_back_headers[] = {
     param_header,      refusal_header,
 };
 
-constexpr std::size_t max_token_bytes = 1'000;  // a valid one is shorter
-
 }  // namespace
 
 std::string client_digest(const JSONRequest& request) {
@@ -72,9 +70,6 @@ ServiceRequest forwarded_for(std::optional<std::string_view> client, const JSONR
         outgoing.headers.add("Prefer", "handling=strict");
     }
     if (client) outgoing.headers.add(client_header, *client);
-    if (const auto token = request.header(bidder_token_header)) {
-        outgoing.headers.add(bidder_token_header, token->substr(0, max_token_bytes));
-    }
     if (request.method() == "GET") return outgoing;
     if (const auto key = read_write_key(request)) {
         outgoing.headers.add("Idempotency-Key", *key);

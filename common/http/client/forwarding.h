@@ -18,10 +18,6 @@ inline constexpr const char* write_number_header = "Gavel-Write-Number";
 // response may be long. Between services only: clients cannot set it.
 inline constexpr const char* client_header = "Gavel-Client";
 
-// Carries a bidder's token from the port where it arrived to the auction service, so that only that
-// service needs the key.
-inline constexpr const char* bidder_token_header = "Gavel-Bidder-Token";
-
 // In a long page of a list, whose body is still being rendered: the `after` of the next page. The
 // gateway makes a `Link` of it.
 inline constexpr const char* next_header = "Gavel-Next";

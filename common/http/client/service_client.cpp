@@ -22,7 +22,7 @@ void append_request(std::string& out, const ServiceRequest& request, std::string
         append_field(out, "Content-Length", std::to_string(request.body.size()));
     }
     if (!request.request_id.empty()) append_field(out, "X-Request-Id", request.request_id);
-    if (request.caller.has_credential()) {
+    if (!request.caller.is_anonymous()) {
         append_field(out, caller_header, to_header(request.caller));
     }
     append_fields(out, request.headers);

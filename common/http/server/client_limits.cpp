@@ -98,10 +98,12 @@ RateLimiter::Client& RateLimiter::account_of(Client& credential) {
 std::optional<RateLimiter::Result> RateLimiter::take(const std::string& address,
                                                      const Caller& caller, std::int64_t now_us) {
     Client* const credential = known_credential(caller, now_us);
-    const bool is_of_account = credential != nullptr;
-    if (caller.is_house || (is_of_account && credential->is_unlimited)) return std::nullopt;
+    if (caller.is_house || (credential != nullptr && credential->is_unlimited)) return std::nullopt;
+    const bool is_of_account = credential != nullptr || !caller.name.empty();
     const RateLimit& limit = is_of_account ? options_.account : options_.address;
-    Client& counted = is_of_account ? account_of(*credential) : client(address);
+    Client& counted = credential != nullptr ? account_of(*credential)
+                      : is_of_account       ? client('@' + caller.name)
+                                            : client(address);
     const Result result{counted.bucket.take(limit, now_us), is_of_account};
     refused_ += result.allowed ? 0 : 1;
     return result;

@@ -44,10 +44,11 @@ class TokenBucket {
     std::int64_t full_at_us_ = 0;
 };
 
-// Limits the requests of each client a second: of an account, or else of an address. Only the
-// auction service knows the accounts of credentials. So a credential counts as its account for a
-// minute after an answer with account_header, and its first requests count as their address's. The
-// house and operators' tokens have no limit. Loop thread only.
+// Limits the requests of each client a second: of an account, of a proved name, which has the limit
+// of an account, or else of an address. Only the auction service knows the accounts of credentials.
+// So a credential counts as its account for a minute after an answer with account_header, and its
+// first requests count as their address's. The house and operators' tokens have no limit. Loop
+// thread only.
 class RateLimiter {
   public:
     struct Options {
@@ -76,7 +77,7 @@ class RateLimiter {
 
   private:
     using Order = std::list<const std::string*>;
-    // An address, an account ("#42") or a credential (the start of its digest).
+    // An address, an account ("#42"), a name ("@ann") or a credential (the start of its digest).
     struct Client {
         TokenBucket bucket;
         Order::iterator place;

@@ -99,6 +99,7 @@ std::optional<Response> Middleware::begin(JSONRequest& request, Exchange& exchan
     identify_caller(request, exchange);
     std::optional<Response> response;
     try {
+        if (parts_.name_of_token) prove_name(request, exchange);
         if (parts_.observe) parts_.observe(request);
         response = check(request, exchange);
     } catch (const HTTPError& error) {
@@ -137,8 +138,17 @@ void Middleware::identify_caller(JSONRequest& request, Exchange& exchange) const
         if (!plain.empty() && caller.credential == sha256_of({plain})) caller = {};
     }
     if (is_outside && !is_admin) caller.is_house = false;
-    request.set_caller(caller);
     exchange.credential = caller.credential;
+    request.set_caller(std::move(caller));
+}
+
+// Like an account's token, this one takes precedence over a cookie.
+void Middleware::prove_name(JSONRequest& request, Exchange& exchange) const {
+    if (exchange.is_from_service || request.caller().is_house) return;
+    const auto token = bearer_token(request.headers());
+    if (!token || token->starts_with(token_prefix)) return;
+    exchange.credential.reset();
+    request.set_caller({.name = parts_.name_of_token(*token)});
 }
 
 std::optional<Response> Middleware::check(JSONRequest& request, Exchange& exchange) {

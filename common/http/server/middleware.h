@@ -62,6 +62,9 @@ class Middleware {
         std::string api_path = "/";
         // The limit in the policy of the request's route. Empty: no route has one.
         std::function<ClientLimit(const JSONRequest&)> limit_of = {};
+        // Returns the name that a bearer token without token_prefix proves, or throws HTTPError.
+        // Empty: such tokens are ignored.
+        std::function<std::string(std::string_view token)> name_of_token = {};
         // Sees each request once its caller is known, also one that is refused afterwards.
         // May refuse it by throwing HTTPError.
         std::function<void(const JSONRequest&)> observe = {};
@@ -112,6 +115,7 @@ class Middleware {
 
   private:
     void identify_caller(JSONRequest& request, Exchange& exchange) const;
+    void prove_name(JSONRequest& request, Exchange& exchange) const;
     std::optional<Response> check(JSONRequest& request, Exchange& exchange);
     void add_tls_headers(Headers& headers) const;
     void note_proxy(const JSONRequest& request);

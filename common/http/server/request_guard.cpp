@@ -131,20 +131,22 @@ void RequestGuard::check_site(const JSONRequest& request) const {
                         "request from a page of another site; set PUBLIC_URL if the page is this "
                         "server's, or CORS_ORIGINS");
     }
-    if (!bearer_token(headers).value_or("").starts_with(token_prefix)) {
+    if (!bearer_token(headers).value_or("").starts_with(token_prefix) &&
+        request.caller().name.empty()) {
         throw HTTPError(
             403, "a write request from a page of another site must use a token, not a cookie");
     }
 }
 
 void RequestGuard::check_client(const JSONRequest& request) const {
-    if (options_.has_accounts) {
+    if (options_.serves_internet) {
         if (options_.is_for_services && request.path() != "/metrics") require_from_service(request);
     } else if (!options_.open_to_all &&
                (is_public(request.client()) || request.client() == unknown_client)) {
-        throw HTTPError(403,
-                        "this server serves private networks only; to serve everybody, set "
-                        "ACCESS=accounts, or ACCESS=open, as docs/operators/security.md explains");
+        throw HTTPError(
+            403,
+            "this server serves private networks only; to serve everybody, set "
+            "ACCESS to accounts, tokens or open, as docs/operators/security.md explains");
     }
 }
 

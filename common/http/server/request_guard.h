@@ -27,9 +27,8 @@ inline constexpr const char* house_client_header = "Gavel-Forwarded-For";
 //    `cross_site_paths` take the forms of any page.
 // 3. `X-Forwarded-For` comes from a trusted proxy or a service of this installation: else 400.
 // 4. The client has a private address, or one of this machine: else 403. An address that cannot be
-// read counts as public. With accounts, every
-//    client may use the public ports, but the ports for services need the cluster's secret: else
-//    401.
+//    read counts as public. With `serves_internet`, every client may use the public ports, but the
+//    ports for services need the cluster's secret: else 401.
 //
 // Immutable; any thread.
 class RequestGuard {
@@ -40,9 +39,9 @@ class RequestGuard {
         AddressSet trusted_proxies = AddressSet();
         std::vector<std::string> cors_origins = {};  // other sites whose pages may use the API
         bool open_to_all = false;                    // disables rules 1, 3 and 4
-        bool has_accounts = false;
-        bool is_for_services = false;           // the port
-        AddressSet own_address = AddressSet();  // BIND_ADDRESS, if it is public
+        bool serves_internet = false;                // see rule 4
+        bool is_for_services = false;                // the port
+        AddressSet own_address = AddressSet();       // BIND_ADDRESS, if it is public
         // Paths to which pages of any site may post, since their routes change nothing.
         std::vector<std::string> cross_site_paths = {};
     };

@@ -261,7 +261,8 @@ function readMe(raw) {
   const account = raw?.account ?? null;
   const amount = (value) => (Number.isFinite(value) ? value : null);
   return {
-    access: raw?.access === 'accounts' ? 'accounts' : 'open',
+    // The page has no bidder tokens, so with them, too, a visitor can only watch or sign in.
+    access: ['accounts', 'tokens'].includes(raw?.access) ? 'accounts' : 'open',
     ways: Array.isArray(raw?.sign_in) ? raw.sign_in : [],
     provider: raw?.provider ?? '',
     account: account === null ? null : {

@@ -52,6 +52,8 @@ bool can_be_turned_off(Notice::Kind kind) {
         case Kind::outbid:
         case Kind::lost:
         case Kind::unsold:
+        case Kind::created:
+        case Kind::bid:
         case Kind::extended:
         case Kind::prolonged:
         case Kind::offered:

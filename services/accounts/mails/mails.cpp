@@ -142,6 +142,8 @@ std::string sentence_about(const Letterhead& head, Kind kind, const MailedLot& l
         case Kind::ticket:
         case Kind::ticket_announcement:
         case Kind::guest_announcement:
+        case Kind::created:
+        case Kind::bid:
         case Kind::lost:
         case Kind::unsold: break;
     }
@@ -187,6 +189,8 @@ std::string subject_about(const Letterhead& head, Kind kind, const std::vector<M
         case Kind::ticket:
         case Kind::ticket_announcement:
         case Kind::guest_announcement:
+        case Kind::created:
+        case Kind::bid:
         case Kind::lost:
         case Kind::unsold: break;
     }

@@ -69,7 +69,7 @@ bool checks_own_body(const api::Operation& operation) {
 // Services add query parameters of their own. Those that lack the cluster's secret are anonymous.
 void check_query_of_client(const api::Operation& described, const JSONRequest& request) {
     if (request.is_from_service()) return;
-    if (!request.caller().has_credential()) return api::check_query_values(described, request);
+    if (request.caller().is_anonymous()) return api::check_query_values(described, request);
     api::Operation operation = described;
     std::vector<std::string_view> known(operation.query.begin(), operation.query.end());
     for (const std::string_view of_nodes : {"level", "min_index"}) {

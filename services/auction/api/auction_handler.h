@@ -22,7 +22,6 @@ class AuctionHandler : public JSONRequestHandler {
     AccessMode mode() const { return submitter_.mode(); }
     void set_mode(AccessMode mode) { submitter_.set_mode(mode); }
     void set_stripe(const StripeSettings& stripe) { courier_.set_settings(stripe); }
-    void set_name_check(NameCheck check) { submitter_.set_name_check(std::move(check)); }
 
   private:
     // First reads the auction in the path into memory, if it has left the book.

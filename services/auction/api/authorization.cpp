@@ -11,6 +11,7 @@
 #include "common/http/invalid_field.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/house/live_book.h"
+#include "services/contract/bidder_tokens.h"
 #include "services/contract/limits.h"
 #include "services/contract/names.h"
 
@@ -26,6 +27,7 @@ HTTPError refusal_of(Access access, Right right, const CallingAccount& caller) {
                 {403, "reserved_name"},
                 "you need an account to sell, or to use a name that begins with #: sign in first",
                 headers};
+        case Access::no_token: return token_refusal({});
         case Access::suspended: return {{403, "suspended"}, suspended_message, headers};
         case Access::other_account:
             if (right == Right::bid && caller.role && works_at_desk(*caller.role)) {
@@ -54,9 +56,10 @@ bool is_reserved(const std::string& name) {
 
 class Authorization {
   public:
-    Authorization(const CallingAccount& caller, AccessMode mode, const AuctionBook& book,
-                  const Auction* auction)
-        : caller_(caller),
+    Authorization(const Caller& sender, const CallingAccount& caller, AccessMode mode,
+                  const AuctionBook& book, const Auction* auction)
+        : sender_(sender),
+          caller_(caller),
           mode_(mode),
           accounts_(book.accounts()),
           sales_(book.sales()),
@@ -67,7 +70,9 @@ class Authorization {
         for (auto& offer : bids.offers) check_bidder(Right::bid, offer.bidder);
         // All offers were malformed, but the list may still be stored under a key.
         if (bids.offers.empty()) {
-            check(Right::bid, caller_.role ? Relation::self : Relation::nobody);
+            check(Right::bid, caller_.role  ? Relation::self
+                              : has_token() ? Relation::proved
+                                            : Relation::nobody);
         }
     }
     void operator()(BuyNow& purchase) const { check_bidder(Right::bid, purchase.bidder); }
@@ -87,10 +92,10 @@ class Authorization {
             return;
         }
         const bool owns = caller_.role == Role::seller || caller_.role == Role::manager;
-        check(Right::create, owns ? Relation::self : Relation::nobody);
-        if (!owns) return;
+        if (!has_token()) check(Right::create, owns ? Relation::self : Relation::nobody);
+        if (!owns && !has_token()) return;
         if (!create.rules) create.rules = AuctionRules();
-        create.rules->seller = caller_.name();
+        create.rules->seller = owns ? caller_.name() : sender_.name;
     }
     void operator()(const CloseAuction&) const {
         if (is_in_sale()) check(Right::operate, Relation::nobody);
@@ -282,10 +287,10 @@ class Authorization {
         check(Right::desk, Relation::other);
         check_grant(link->rights.role);
     }
-    // The gateway has checked the caller's right to the request itself. In open mode, a bidder
-    // without an account can withdraw a bid's key.
+    // The gateway has checked the caller's right to the request itself. Whoever can bid without an
+    // account can withdraw a bid's key.
     void operator()(const NoteRequest&) const {
-        if (!caller_.role && mode_ != AccessMode::open) throw unauthorized(account_needed_message);
+        if (!caller_.role) check(Right::bid, has_token() ? Relation::proved : Relation::nobody);
     }
     // The link is the credential.
     void operator()(const RedeemLink&) const {}
@@ -311,7 +316,14 @@ class Authorization {
     void operator()(const BeginGeneration&) const {}
 
   private:
-    void check(Right right, Relation relation) const { require(mode_, right, caller_, relation); }
+    void check(Right right, Relation relation) const {
+        const Access result = access(mode_, right, caller_.role, relation, caller_.state);
+        if (result == Access::allowed) return;
+        throw result == Access::no_token ? token_refusal(sender_)
+                                         : refusal_of(result, right, caller_);
+    }
+
+    bool has_token() const { return mode_ == AccessMode::tokens && !sender_.name.empty(); }
 
     bool is_in_sale() const { return auction_ != nullptr && auction_->place; }
 
@@ -335,6 +347,7 @@ class Authorization {
     void check_owner() const {
         const bool has_rules = auction_ != nullptr && auction_->rule_state != nullptr;
         const std::string owner = has_rules ? auction_->rule_state->rules.seller : "";
+        if (has_token() && owner == sender_.name && !is_in_sale()) return;
         const bool is_own = caller_.role && accounts_.person(owner).is(caller_.name());
         check(Right::close, owner.empty() && !is_in_sale() ? Relation::nobody
                             : is_own                       ? Relation::self
@@ -355,7 +368,8 @@ class Authorization {
 
     void check_bidder(Right right, std::string& bidder) const {
         if (bidder.empty() && caller_.number == house_account) {
-            throw invalid_field("bidder", "bidder is required");
+            if (!has_token()) throw invalid_field("bidder", "bidder is required");
+            bidder = sender_.name;
         }
         const Relation relation = bidder.empty() ? Relation::self : relation_to(bidder, "bidder");
         if (bidder.empty()) bidder = caller_.name();
@@ -382,6 +396,7 @@ class Authorization {
             throw invalid_field(field, std::string(field) + " is longer than " +
                                            std::to_string(limits::max_bidder_bytes) + " bytes");
         }
+        if (has_token() && name == sender_.name) return Relation::proved;
         if (!is_reserved(name)) return Relation::nobody;
         const AccountNumber number = account_named(name);
         const bool exists = number != 0 && accounts_.find(number) != nullptr;
@@ -391,6 +406,7 @@ class Authorization {
         return exists ? relation_to(number) : Relation::other;
     }
 
+    const Caller& sender_;
     const CallingAccount& caller_;
     const AccessMode mode_;
     const AccountTable& accounts_;
@@ -550,10 +566,24 @@ void require(AccessMode mode, Right right, const CallingAccount& caller, Relatio
     if (result != Access::allowed) throw refusal_of(result, right, caller);
 }
 
-void authorize(Action& action, const CallingAccount& caller, AccessMode mode,
+void authorize(Action& action, const Caller& sender, const CallingAccount& caller, AccessMode mode,
                const AuctionBook& book, const Auction* auction) {
     require_own_card(action, caller, book, auction);
-    std::visit(Authorization(caller, mode, book, auction), action);
+    std::visit(Authorization(sender, caller, mode, book, auction), action);
+}
+
+bool is_seller_or_operator(const Caller& sender, const CallingAccount& caller, const Auction& lot,
+                           const AccountTable& accounts) {
+    const std::string& seller = lot.rules_or_plain().seller;
+    if (!caller.role) return !seller.empty() && seller == sender.name;
+    return caller.state == AccountState::active &&
+           (caller.role == Role::manager || accounts.is_one_person(seller, caller.name()));
+}
+
+std::string reference_for(const Caller& sender, const CallingAccount& caller, const Auction& lot,
+                          const AccountTable& accounts) {
+    const bool is_shown = lot.details && is_seller_or_operator(sender, caller, lot, accounts);
+    return is_shown ? lot.details->reference : "";
 }
 
 void use_known_spelling(Action& action, const Auction& auction, const LiveBook& live) {

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 
@@ -49,25 +48,20 @@ void name_account(const CallingAccount& caller, const JSONRequest& request);
 void require(AccessMode mode, Right right, const CallingAccount& caller, Relation relation);
 
 // Checks that the caller may send this action of a client. Adds what the request leaves out, the
-// bidder or the owner of a new auction, and normalises names. `auction` is the one that the action
-// names; null when there is none. Throws HTTPError.
-void authorize(Action& action, const CallingAccount& caller, AccessMode mode,
+// bidder or the owner of a new auction, and normalises names. `caller` is the account of `sender`.
+// `auction` is the one that the action names; null when there is none. Throws HTTPError.
+void authorize(Action& action, const Caller& sender, const CallingAccount& caller, AccessMode mode,
                const AuctionBook& book, const Auction* auction);
+
+// True for the lot's seller, and for operators. They can read its reference.
+bool is_seller_or_operator(const Caller& sender, const CallingAccount& caller, const Auction& lot,
+                           const AccountTable& accounts);
+// The lot's reference; "" if it has none, or if this caller may not read it.
+std::string reference_for(const Caller& sender, const CallingAccount& caller, const Auction& lot,
+                          const AccountTable& accounts);
 
 // The account's saved card, unless it is hidden from this caller; null if there is none.
 const SavedCard* card_of(const CallingAccount& caller, const AccountTable& accounts);
-
-// Checks of free names in open mode. Both are empty in a house without them, and can throw
-// HTTPError.
-struct NameCheck {
-    // Runs before authorize(). Returns true if the request proves that the caller is the action's
-    // seller or retracts the own bids, which otherwise needs an account. The request is null if it
-    // has no headers, the auction as for authorize().
-    std::function<bool(const JSONRequest*, const CallingAccount&, const Action&, const Auction*)>
-        proves_right;
-    // The normalised name that the request proves; "" if it has no proof.
-    std::function<std::string(const JSONRequest&)> proved_name;
-};
 
 // Replaces each free name in the action by the spelling that its auction has for the same person,
 // so that the book need not compare names without case.

@@ -15,6 +15,8 @@
 namespace gavel::auction {
 namespace {
 
+using namespace std::string_view_literals;
+
 constexpr std::size_t usual_scope_bytes = 63;
 
 std::string path_of(const JSONRequest& request) {
@@ -43,7 +45,7 @@ void append_path(std::string& out, const JSONRequest& request, const Action& act
         out += path_of(request);
         return;
     }
-    out += "/auctions";
+    out += "/auctions"sv;
     if (*end == 0) return;
     append_number(out += '/', auction_of(action));
     out += end;
@@ -88,11 +90,11 @@ std::optional<IdempotencyKey> read_idempotency(const JSONRequest& request, const
     const std::string* const sender = account ? &*account : bidder_of(request, action);
     IdempotencyKey read{"", std::string(*key), fingerprint_as_sent(request, action)};
     read.scope.reserve(usual_scope_bytes);
-    append_path(read.scope += "POST ", request, action);
+    append_path(read.scope += "POST "sv, request, action);
     if (sender != nullptr) {
-        (read.scope += " by ") += *sender;
+        (read.scope += " by "sv) += *sender;
     } else {
-        (read.scope += " from ") += client_of(request);
+        (read.scope += " from "sv) += client_of(request);
     }
     read.hash = KeyTable::hash(read);
     return read;
@@ -123,6 +125,7 @@ void match_older_fingerprint(Command& command, const AuctionBook& book,
 }
 
 std::string client_of(const JSONRequest& request) {
+    if (!request.caller().name.empty()) return '@' + request.caller().name;
     const auto passed_on = request.header(client_header);
     return passed_on ? std::string(*passed_on) : client_digest(request);
 }
@@ -159,7 +162,7 @@ std::optional<SessionKey> read_session(const JSONRequest& request) {
         return text;
     };
     const std::string_view id = part();
-    const auto session = parse_number<std::uint64_t>(id, 16);
+    const auto session = parse_number<std::uint64_t, 16>(id);
     const auto serial = parse_number<std::uint64_t>(part());
     const auto low = parse_number<std::uint64_t>(rest);
     if (id.size() != session_digits || !session || !serial || !low || *low > *serial) {

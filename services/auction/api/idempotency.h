@@ -34,7 +34,8 @@ std::optional<IdempotencyKey> read_idempotency(const JSONRequest& request, const
 // the command's key only in that form, the command gets it, and with it the first outcome.
 void match_older_fingerprint(Command& command, const AuctionBook& book, const JSONRequest& request);
 
-// The client_digest() of the client that sent the request, to the gateway or to this port.
+// The name that the caller's bidder token proves, after an @. Otherwise the client_digest() of the
+// client that sent the request, to the gateway or to this port.
 std::string client_of(const JSONRequest& request);
 
 // Limits the new keys of each client and of each account, so that none can fill the table of keys.

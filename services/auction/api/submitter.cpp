@@ -62,15 +62,6 @@ bool cannot_spend(const CallingAccount& caller, const AccountTable& accounts) {
     return caller.role == Role::bidder && accounts.find(caller.number)->rights.limit_units == 0;
 }
 
-// True if the action adds or closes a lot of a sale. A seller who has only proved her name may do
-// neither.
-bool changes_sale(const Action& action, const Auction* auction) {
-    return visit_requested(action, [auction]<class T>(const T& known) {
-        if constexpr (std::is_same_v<T, CreateAuction>) return known.sale_id != 0;
-        return std::is_same_v<T, CloseAuction> && auction != nullptr && auction->sale_id() != 0;
-    });
-}
-
 // Null unless the action creates or edits a lot of a sale.
 const Sale* sale_of_written_lot(const Action& action, const Auction* auction,
                                 const AuctionBook& book) {
@@ -141,7 +132,8 @@ void add_ballot(const TransactionStep& step, Command& command) {
 
 // Replaces the names in the action by those under which its auction knows the same persons. This
 // must follow Submitter::read_keys(), so that a repeated request has the same fingerprint even if
-// the auction has learned another spelling of the name since.
+// the auction has learned another spelling of the name since. The names of bidder tokens are ids,
+// in which case matters.
 void use_known_names(Action& action, const Auction* auction, AccessMode mode,
                      const LiveBook& live) {
     if (mode == AccessMode::open && auction != nullptr) use_known_spelling(action, *auction, live);
@@ -195,7 +187,7 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
         auction != nullptr && auction->needs_account ? AccessMode::accounts : mode_;
     const TransactionStep* const step = transaction_step_of(request);
 
-    check_rights(action, caller, request, auction, mode);
+    check_rights(action, sender, caller, request, auction, mode);
     complete_action(action, mode, house_);
     Command command = command_of(std::move(action), caller, time_us);
     if (step != nullptr) add_ballot(*step, command);
@@ -287,15 +279,12 @@ Task<LogResult> Submitter::find_outcome(const JSONRequest& request, const Callin
     return true;
 }
 
-[[gnu::always_inline]] inline void Submitter::check_rights(Action& action,
+[[gnu::always_inline]] inline void Submitter::check_rights(Action& action, const Caller& sender,
                                                            const CallingAccount& caller,
                                                            const JSONRequest* request,
                                                            const Auction* auction,
                                                            AccessMode mode) const {
-    const bool is_proved = name_check_.proves_right && !changes_sale(action, auction) &&
-                           mode == AccessMode::open &&
-                           name_check_.proves_right(request, caller, action, auction);
-    authorize(action, is_proved ? CallingAccount{Role::manager} : caller, mode, book(), auction);
+    authorize(action, sender, caller, mode, book(), auction);
     const Sale* const sale = sale_of_written_lot(action, auction, book());
     if (sale != nullptr && request != nullptr && caller.role != Role::manager) {
         require_consignor_fields(request->object(), auction == nullptr, *sale, caller);
@@ -556,6 +545,25 @@ Render Submitter::render_auction(bool lean, int success_status) const {
             response.headers.set("Location", "/auctions/" + std::to_string(outcome.auction_id));
         }
         return response;
+    };
+}
+
+Render Submitter::render_own_auction(const JSONRequest& request, int success_status) const {
+    return [this, sender = request.caller(), lean = request.prefers_minimal(),
+            render = render_auction(request, success_status)](const Outcome& outcome) {
+        Response response = render(outcome);
+        const Auction* const lot = house_.live().find(outcome.auction_id);
+        if (outcome.code != OutcomeCode::accepted || lot == nullptr) return response;
+        const CallingAccount caller =
+            find_reader(sender, book().accounts(), house_.clock().now_us());
+        std::string reference = reference_for(sender, caller, *lot, book().accounts());
+        if (reference.empty()) return response;
+        Response own =
+            auction_answer(house_.scheduler(), house_.live().document(outcome),
+                           {outcome.bid_count, outcome.status}, lean, std::move(reference));
+        own.status = response.status;
+        own.headers = std::move(response.headers);
+        return own;
     };
 }
 

@@ -76,6 +76,8 @@ class Submitter {
 
     // Renders an outcome about one auction. `lean` leaves out the bids.
     Render render_auction(bool lean, int success_status) const;
+    // The same with the lot's reference, if the caller may read it.
+    Render render_own_auction(const JSONRequest& request, int success_status) const;
     Render render_auction(const JSONRequest& request, int success_status) const {
         return render_auction(request.prefers_minimal(), success_status);
     }
@@ -83,8 +85,6 @@ class Submitter {
     AuctionHouse& house() const { return house_; }
     AccessMode mode() const { return mode_; }
     void set_mode(AccessMode mode) { mode_ = mode; }
-    void set_name_check(NameCheck check) { name_check_ = std::move(check); }
-    const NameCheck& name_check() const { return name_check_; }
     KeyQuota& key_quota() { return key_quota_; }
     const BidMetrics& bid_metrics() const { return bids_; }
     const LateBids& late_bids() const { return late_bids_; }
@@ -118,8 +118,8 @@ class Submitter {
     bool refuse_if_book_is_behind(const Caller& sender, const Action& action,
                                   const Responder& respond) const;
     // Also completes the action as authorize() does. Throws HTTPError.
-    void check_rights(Action& action, const CallingAccount& caller, const JSONRequest* request,
-                      const Auction* auction, AccessMode mode) const;
+    void check_rights(Action& action, const Caller& sender, const CallingAccount& caller,
+                      const JSONRequest* request, const Auction* auction, AccessMode mode) const;
     // Adds the keys and the condition of the request. Throws HTTPError.
     void read_keys(const JSONRequest& request, const CallingAccount& caller,
                    Command& command) const;
@@ -168,7 +168,6 @@ class Submitter {
     AuctionHouse& house_;
     ImageLibrary& image_library_;
     AccessMode mode_;
-    NameCheck name_check_;
     BidMetrics bids_;
     LateBids late_bids_;
     RivalBids rivals_;

@@ -33,6 +33,7 @@ struct LotDetails {
     std::string donor = {};                  // public text, which the log cannot forget
     std::optional<Percent> hammer_tax = {};  // in a sale; no value: that of its fees
     std::optional<std::int64_t> value = {};  // in units of Money, for gift receipts; it can be 0
+    std::string reference = {};  // the seller's own id; not public, so it is in no journal line
     bool has_reversed_estimates() const {
         return estimate_low && estimate_high && *estimate_low > *estimate_high;
     }

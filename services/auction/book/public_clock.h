@@ -29,6 +29,12 @@ class PublicClock {
     std::int64_t to_log_us(std::int64_t unix_us) const {
         return unix_us == 0 ? 0 : std::max<std::int64_t>(unix_us - offset_us(), 1);
     }
+    // No earlier log time has this Unix time or a later one.
+    std::int64_t earliest_log_us(std::int64_t unix_us) const {
+        std::int64_t offset_us = 0;
+        for (const Change& change : changes_) offset_us = std::max(offset_us, change.offset_us);
+        return unix_us - offset_us;
+    }
     // Each log time is the Unix time.
     bool was_never_corrected() const { return changes_.empty(); }
     std::int64_t offset_us() const { return changes_.empty() ? 0 : changes_.back().offset_us; }

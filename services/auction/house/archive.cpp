@@ -81,6 +81,24 @@ ArchivePage parse_archive_page(const std::string& text) {
 
 Archive::Archive(Database& database) : database_(database) {
     database_.execute(schema);
+    if (ArchiveIndex::exists_in(database_)) index_.emplace(database_);
+}
+
+void Archive::add_index() {
+    if (index_) return;
+    Transaction transaction(database_);
+    ArchiveIndex::create_in(database_);
+    ArchiveIndex made(database_);
+    for (Statement rows(database_, "SELECT id, left_at, state FROM archive WHERE number > 0");
+         rows.step();) {
+        try {
+            made.add(read_auction(auction_in(rows).state));
+        } catch (
+            const MalformedBytes&) {  // check() finds this row, and the file is then made again
+        }
+    }
+    transaction.commit();
+    index_.emplace(database_);
 }
 
 void Archive::add(const std::vector<LeftAuction>& left) {
@@ -96,6 +114,10 @@ void Archive::add(const std::vector<LeftAuction>& left) {
         } else {
             const Auction auction = read_auction(one.state);
             place = SettlementIndex::place_of(auction);
+            if (index_) {
+                remove(one.id);  // an earlier state has other terms
+                index_->add(auction);
+            }
             insert.bind(6, auction.number).bind(7, number_of(auction.status));
         }
         const std::string state =
@@ -117,6 +139,9 @@ void Archive::remove_keys_before(std::uint64_t batch) {
 }
 
 void Archive::remove(AuctionId id) {
+    if (index_) {
+        for (const LeftAuction& left : read(id)) index_->remove(read_auction(left.state));
+    }
     Statement(database_, "DELETE FROM archive WHERE id = ?1").bind(1, id).run();
 }
 

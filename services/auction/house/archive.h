@@ -8,6 +8,7 @@
 
 #include "common/storage/sqlite.h"
 #include "services/auction/book/auction_book.h"
+#include "services/auction/house/archive_index.h"
 #include "services/auction/house/settlement_index.h"
 
 namespace gavel::auction {
@@ -28,6 +29,12 @@ ArchivePage parse_archive_page(const std::string& text);
 class Archive {
   public:
     explicit Archive(Database& database);
+
+    // Adds the ArchiveIndex unless the database has one. The copies that backups make need none.
+    // REQUIRES: no transaction is open
+    void add_index();
+    // REQUIRES: the database had an index when this object was made, or add_index() was called
+    ArchiveIndex& index() { return index_.value(); }
 
     // A batch of keys also removes those that are forgotten. REQUIRES: a transaction is open
     void add(const std::vector<LeftAuction>& left);
@@ -64,6 +71,7 @@ class Archive {
     void remove_keys_before(std::uint64_t batch);
 
     Database& database_;
+    std::optional<ArchiveIndex> index_;
 };
 
 }  // namespace gavel::auction

@@ -332,6 +332,16 @@ std::vector<LeftAuction> EventFeed::unstored_archive() const {
     return all;
 }
 
+std::vector<AuctionId> EventFeed::unstored_recalls() const {
+    std::vector<AuctionId> all;
+    for (const auto& batch : unstored()) {
+        for (const auto& change : batch->archive()) {
+            if (change.recalled != 0) all.push_back(change.recalled);
+        }
+    }
+    return all;
+}
+
 EventBatches EventFeed::unstored() const {
     const auto is_stored = [this](const auto& batch) {
         return batch->last_index() <= stored_index_;

@@ -64,6 +64,8 @@ class EventFeed {
     // The auctions that have left the book so recently that they may not be stored yet, in this
     // order.
     std::vector<LeftAuction> unstored_archive() const;
+    // Likewise those that have returned to the book.
+    std::vector<AuctionId> unstored_recalls() const;
 
     // The book was replaced by a snapshot at `index`, and the store lacks events before it. Until
     // resume() every page is `unavailable` and nothing is stored; events may be added.

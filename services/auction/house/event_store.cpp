@@ -21,8 +21,9 @@ namespace {
 
 constexpr int fastest_level = 1;
 // A pruned log cannot make the file again. Version 3 writes the numbers of a block first. In older
-// blocks the numbers of each entry precede its events, and its index is never 0.
-const Schema events_schema{.migrations = {.oldest_version = 2, .steps = {""}}};
+// blocks the numbers of each entry precede its events, and its index is never 0. Version 4 has the
+// ArchiveIndex.
+const Schema events_schema{.migrations = {.oldest_version = 2, .steps = {"", ""}}};
 constexpr std::uint64_t numbers_first_mark = 0;
 // Larger blocks compress hardly better, and a page of the feed may need only a few entries.
 constexpr std::size_t block_bytes = 128 * 1024;
@@ -189,10 +190,10 @@ void EventStore::open() {
         throw StorageError(StorageError::Kind::corrupt, path_ + ": it belongs to another log");
     }
     const std::uint64_t reached = read_reached_index(*database_);
-    const bool has_archive =
-        database_->query_text("SELECT count(*) FROM sqlite_master WHERE name = 'archive'") != "0";
+    const bool has_archive = ArchiveIndex::exists_in(*database_);
     archive_.emplace(*database_);
     check_keys(*database_);
+    archive_->add_index();
     if (!has_archive) sync();  // after a power loss there may be no room to create its tables again
     reached_index_ = reached;
     const std::lock_guard lock(reader_mutex_);

@@ -188,6 +188,15 @@ void add_public_values(Event& event, const Auction& auction, const PublicClock& 
 // Adds what clients may know of the auction to an event of the book.
 void complete(Event& event, const Auction& auction, const PublicClock& clock) {
     add_public_values(event, auction, clock);
+    if (auction.details && !auction.details->reference.empty()) {
+        event.reference = auction.details->reference;
+    }
+    if (auction.rule_state && event.type == Event::Type::bid) {
+        event.is_sealed = auction.rule_state->rules.is_sealed();
+    } else if (auction.rule_state && event.names_terms()) {
+        event.seller = auction.rule_state->rules.seller;
+        event.currency = auction.rule_state->rules.currency.value_or(Currency()).code;
+    }
     // The bid on a timed lot, which is the most frequent event, has no such facts.
     if (event.type != Event::Type::bid || auction.live() != nullptr) read_facts(event);
 }
@@ -409,11 +418,25 @@ const Receipt* LiveBook::receipt(std::uint64_t index) const {
     return found == receipts_.end() || found->index != index ? nullptr : &*found;
 }
 
+const LotIndex* LiveBook::lot_index() const {
+    if (!lot_index_) lot_index_.emplace(book_);
+    return lot_index_->update(book_) ? &*lot_index_ : nullptr;
+}
+
+// Neither a sealed bid nor each lot that a step of the clock moves has an event.
+void LiveBook::note_changes(const Command& command, const Applied& applied) {
+    if (command.action.is<SetClockOffset>()) return lot_index_.reset();
+    lot_index_->note_change(applied.outcome.auction_id);
+    for (const BookEvent& event : applied.events) lot_index_->note_change(event.auction_id);
+    for (const LeftAuction& left : applied.left) lot_index_->remove(left.id);
+}
+
 Outcome LiveBook::apply(const Command& command, EventBatch* events) {
     Applied applied = book_.apply(command, book_.last_index() + 1);
     const std::uint64_t index = book_.last_index();
     if (applied.receipt) receipts_.push_back(*applied.receipt);
     if (receipts_.size() > limits::receipts_kept) receipts_.pop_front();
+    if (lot_index_) note_changes(command, applied);
     dropped_.resize(dropped_.size() - std::min(dropped_.size(), limits::documents_freed_at_once));
     // Only a few documents of ended lots stay in memory. So when a large sale closes, its documents
     // are dropped without an update, and each is rendered again when it is read.
@@ -435,6 +458,7 @@ Outcome LiveBook::apply(const Command& command, EventBatch* events) {
     }
     for (const LeftAuction& left : applied.left) {
         if (!left.is_auction()) continue;
+        ++archive_changes_;
         settlements_.remove(read_auction(left.state));
         documents_.erase(left.id);
         search_texts_.erase(left.id);
@@ -445,7 +469,10 @@ Outcome LiveBook::apply(const Command& command, EventBatch* events) {
     const bool is_recall =
         command.action.is<RecallAuction>() && applied.outcome.code == OutcomeCode::accepted;
     const Auction* const recalled = is_recall ? book_.find(applied.outcome.auction_id) : nullptr;
-    if (recalled != nullptr) settlements_.update(*recalled);
+    if (recalled != nullptr) {
+        ++archive_changes_;
+        settlements_.update(*recalled);
+    }
     if (events != nullptr && (recalled != nullptr || !applied.left.empty())) {
         events->add({index, std::move(applied.left), recalled == nullptr ? 0 : recalled->id});
     }

@@ -13,6 +13,7 @@
 #include "common/log/command_log.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/house/event_batch.h"
+#include "services/auction/house/lot_index.h"
 #include "services/auction/house/recent_bids.h"
 #include "services/auction/house/search_text.h"
 #include "services/auction/house/settlement_index.h"
@@ -88,6 +89,11 @@ class LiveBook {
     // See Spellings. Nothing if the auction is over.
     std::optional<std::string> first_spelling(const std::string& comparable,
                                               const Auction& auction) const;
+    // Made when it is first needed. Each call does a limited part of the work that brings it up to
+    // date, and returns null if more remains. Valid until the next apply().
+    const LotIndex* lot_index() const;
+    // Grows whenever an auction leaves the book or returns to it.
+    std::uint64_t archive_changes() const { return archive_changes_; }
     const SettlementIndex& settlements() const { return settlements_; }
     const RecentBids& recent_bids() const { return recent_bids_; }
     // The auctions after this number as JSON, see BookPage.
@@ -98,6 +104,7 @@ class LiveBook {
     const Receipt* receipt(std::uint64_t index) const;
 
   private:
+    void note_changes(const Command& command, const Applied& applied);
     void update_document(const Event& event, std::uint64_t lot);
     void drop_document(AuctionId id);
     void keep_ended(std::shared_ptr<const AuctionDocument> document) const;
@@ -111,6 +118,8 @@ class LiveBook {
     std::deque<std::shared_ptr<const ArchivedAuction>> archived_;
     std::deque<Receipt> receipts_;  // by index
     SettlementIndex settlements_;
+    mutable std::optional<LotIndex> lot_index_;
+    std::uint64_t archive_changes_ = 0;
     RecentBids recent_bids_{book_.last_index()};
     mutable std::unordered_map<AuctionId, SearchText> search_texts_;
     mutable std::unordered_map<AuctionId, Spellings> spellings_;  // of open auctions

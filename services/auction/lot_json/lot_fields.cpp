@@ -184,6 +184,7 @@ constexpr std::array all_lot_fields{
     only_in_sale(
         detail<&Details::hammer_tax, &Edit::hammer_tax, read_percent>("hammer_tax_percent")),
     only_in_sale(detail<&Details::value, &Edit::value, read_units_or_zero>("value")),
+    LotField{"reference", Group::detail, set_detail<&Details::reference, read_text>},
 
     fixed_rule<&Rules::format, read_format>("format"),
     rule<&Rules::currency, &Edit::currency, read_currency>("currency"),
@@ -204,7 +205,8 @@ constexpr std::array all_lot_fields{
 
 // Fails to compile when a member is added to LotDetails. Add a row for it above, then add it here.
 [[maybe_unused]] void each_detail_has_a_row(const LotDetails& details) {
-    [[maybe_unused]] const auto& [category, images, low, high, donor, hammer_tax, value] = details;
+    [[maybe_unused]] const auto& [category, images, low, high, donor, hammer_tax, value,
+                                  reference] = details;
 }
 
 }  // namespace

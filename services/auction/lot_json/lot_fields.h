@@ -37,7 +37,7 @@ struct LotField {
     void (*read)(const Field& field, CreateAuction& create) = nullptr;
     // Null if the field cannot be edited. REQUIRES: the object has the member `name`
     void (*read_edit)(const nlohmann::json& object, const char* name, EditAuction& edit) = nullptr;
-    // Writes the value if it is set. Null unless it is a member of LotDetails.
+    // Writes the value if it is set. Null unless it is a public member of LotDetails.
     void (*write)(JSONMembers& members, const char* name, const LotDetails& details) = nullptr;
     // The text in which a search looks for words, or null.
     std::string LotDetails::*searched = nullptr;

@@ -31,8 +31,14 @@ bool has_right(Role role, Right right, Relation relation) {
 Access access(AccessMode mode, Right right, std::optional<Role> role, Relation relation,
               AccountState state) {
     if (role && state != AccountState::active) return Access::suspended;
-    if (mode == AccessMode::open && is_free(right, relation)) return Access::allowed;
+    const bool has_free_names =
+        mode == AccessMode::open || (mode == AccessMode::tokens && role == Role::manager);
+    if (has_free_names && is_free(right, relation)) return Access::allowed;
     if (!role) {
+        if (mode == AccessMode::tokens &&
+            (right == Right::retract || is_free(right, Relation::nobody))) {
+            return relation == Relation::proved ? Access::allowed : Access::no_token;
+        }
         const bool gives_name = right == Right::bid || right == Right::create;
         return mode == AccessMode::open && gives_name ? Access::reserved_name
                                                       : Access::no_credential;

@@ -23,12 +23,14 @@ enum class Relation : std::uint8_t {
     nobody,  // a free name, or an auction without an owner
     self,    // the caller's own account
     other,   // another account, or a seller without one
+    proved,  // the free name that the caller's bidder token proves
 };
 
 enum class Access : std::uint8_t {
     allowed,
     no_credential,  // the caller has none, and the action needs one
     reserved_name,  // likewise; the caller names an account or a seller
+    no_token,       // the action needs the bidder token of its name
     suspended,      // the caller's account is not active
     other_account,  // the caller may do this only for the own account
     not_owner,      // the auction belongs to somebody else
@@ -46,8 +48,10 @@ enum class Access : std::uint8_t {
 //     operate      -       -       -        -            all          -
 //     credentials  self    self    self     self         all          -
 //
-// In open mode every role also has the rights of the last column. An account that is not active can
-// only read. `role` has no value for a caller without a credential; the house is an operator.
+// In open mode every role also has the rights of the last column. With bidder tokens only operators
+// have them, and the holder of a token has the first four rights for its name. An account that is
+// not active can only read. `role` has no value for a caller without a credential; the house is an
+// operator.
 Access access(AccessMode mode, Right right, std::optional<Role> role, Relation relation,
               AccountState state);
 

@@ -58,14 +58,6 @@ bool has_deciding_field(const nlohmann::json& value, const Schema& known) {
     return false;
 }
 
-// A client of the Python platform may send a bearer token that is meant for its own proxy, so only
-// one in the form of a bidder's token counts.
-bool has_bidder_token(const JSONRequest& request) {
-    const std::string_view token = request.header(bidder_token_header).value_or("");
-    return std::ranges::count(token, '.') == 2 &&
-           token.find_first_not_of("0123456789abcdef.") == std::string_view::npos;
-}
-
 // Null for an empty body. The earlier platforms did not read a body that they did not need, so it
 // may be anything.
 const nlohmann::json* body_of(const Operation& operation, const JSONRequest& request) {
@@ -162,8 +154,8 @@ std::span<const std::string_view> deciding_fields() {
 
 bool is_lenient(const Operation& operation, const JSONRequest& request,
                 const nlohmann::json* body) {
-    return operation.ignores_unknown_fields && !request.caller().has_credential() &&
-           !has_bidder_token(request) && !prefers(request.headers(), "handling", "strict") &&
+    return operation.ignores_unknown_fields && request.caller().is_anonymous() &&
+           !prefers(request.headers(), "handling", "strict") &&
            (body == nullptr || !has_deciding_field(*body, *operation.body));
 }
 

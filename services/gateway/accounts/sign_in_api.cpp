@@ -80,7 +80,10 @@ Task<Response> SignInAPI::describe_caller(JSONRequest request) {
         // A browser must forget a cookie that has expired, since all of its writes would get 401.
         request.set_response_header("Set-Cookie", delete_cookie(parts_.public_url));
     }
-    if (request.query("bidder")) secret_bids = co_await parts_.lookup.find_maximums(request);
+    if (const auto bidder = request.query("bidder")) {
+        co_await parts_.lookup.require_token_of(*bidder, request);
+        secret_bids = co_await parts_.lookup.find_maximums(request);
+    }
     std::string target = "/sign_in";
     if (!account.is_null()) target += "?account=" + json_text(account["number"]);
     json ways = co_await parts_.people.try_to_read(request, target);
@@ -89,10 +92,10 @@ Task<Response> SignInAPI::describe_caller(JSONRequest request) {
         account["name"] = nullptr;
         account.update(ways.value("account", json::object()));
     }
-    json body{{"access", parts_.access == AccessMode::open ? "open" : "accounts"},
-              {"sign_in", json::array({"link"})}};
+    json body{{"access", to_string(parts_.access)}, {"sign_in", json::array({"link"})}};
     body.update(ways);
     body["account"] = account;
+    if (!request.caller().name.empty()) body["bidder"] = request.caller().name;
     if (!secret_bids.is_null()) body["secret_bids"] = secret_bids;
     co_return JSONResponse(200, body);
 }

@@ -136,6 +136,8 @@ std::vector<const AuctionDocument*> AuctionsView::first_of_sale(std::uint64_t sa
 AuctionsView::Entry& AuctionsView::insert(const Event& created, std::uint64_t lot) {
     auto entry = std::make_shared<Entry>(Entry{AuctionDocument(created, lot)});
     Entry& made = *auctions_.emplace(created.auction_id, std::move(entry)).first->second;
+    made.has_reference = !created.reference.empty();
+    has_references_ = has_references_ || made.has_reference;
     in_order_.push_back(&made.document);
     if (made.document.sale_id() != 0) of_sales_.emplace(made.document.sale_id(), lot);
     auto& lots = lots_with(made.document.status());
@@ -271,7 +273,7 @@ class AuctionList {
 }  // namespace
 
 bool has_list(const AuctionsView& view, const AuctionListQuery& query) {
-    if (query.is_search()) return false;
+    if (query.is_search() || query.has_filters()) return false;
     if (view.complete_after() == 0) return true;
     if (!query.paged) return lot_before_newest(view) >= view.complete_after();
     const AuctionDocument* const last = query.after ? view.find(*query.after) : nullptr;

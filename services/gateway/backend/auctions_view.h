@@ -73,6 +73,7 @@ class AuctionsView : public FeedView {
         // page of the feed has all events of an entry.
         std::uint64_t changed_index = 0;
         std::uint64_t changed_event = 0;  // events_total() after the last change
+        bool has_reference = false;       // which the document lacks, because it is not public
     };
 
     // In order of creation, which is that of AuctionDocument::lot().
@@ -91,6 +92,8 @@ class AuctionsView : public FeedView {
     // Of the lots that the view has, in order of creation.
     std::vector<const AuctionDocument*> first_of_sale(std::uint64_t sale_id,
                                                       std::size_t most) const;
+    // True once the view has had an entry with a reference.
+    bool has_references() const { return has_references_; }
     // Expires when the view is emptied.
     std::weak_ptr<const bool> life() const { return life_; }
     // FeedPage::settings_index of the last page.
@@ -129,6 +132,7 @@ class AuctionsView : public FeedView {
     std::uint64_t events_total_ = 0;
     std::uint64_t bids_total_ = 0;
     bool caught_up_ = false;
+    bool has_references_ = false;
     std::unordered_map<std::uint64_t, std::shared_ptr<Entry>> auctions_;
     std::vector<AuctionDocument*> in_order_;
     std::set<std::pair<std::uint64_t, std::uint64_t>> of_sales_;  // sale and lot
@@ -138,7 +142,7 @@ class AuctionsView : public FeedView {
     std::shared_ptr<const bool> life_ = std::make_shared<const bool>(true);
 };
 
-// The list is no search, and has no auction that the view has forgotten.
+// The list is no search, has no filters, and has no auction that the view has forgotten.
 bool has_list(const AuctionsView& view, const AuctionListQuery& query);
 
 // {"auctions": […]} in order of creation, as of now, and for all pages but the last one "next", the

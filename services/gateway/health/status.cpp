@@ -348,6 +348,7 @@ std::string GatewayStatus::render(const std::vector<SharedProbe::Answer>& answer
         JSONObject status(text);
         status.begin("time") += unix_seconds_text(parts_.host.wall_clock_us());
         status.number("uptime_seconds", (parts_.host.loop().now_us() - started_us_) / 1'000'000);
+        if (parts_.has_bidder_tokens) status.flag("bidder_tokens", true);
         add_stream_counters(status.begin("stream"), parts_.hub);
         append_number(status.begin("events_total"), parts_.view.events_total());
         append_number(status.begin("index"), parts_.view.last_event_index());

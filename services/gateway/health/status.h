@@ -153,6 +153,7 @@ class GatewayStatus {
         const AuctionsView& view;
         const EventHub& hub;
         std::vector<Service> services;  // the auction service is the first
+        bool has_bidder_tokens = false;
     };
 
     explicit GatewayStatus(Parts parts);

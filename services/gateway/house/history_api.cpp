@@ -54,6 +54,12 @@ Task<Response> HistoryAPI::read_history(const JSONRequest& request) {
 }
 
 Task<Response> HistoryAPI::read_notifications(JSONRequest request) {
+    const std::string own = request.caller().name;
+    if (!own.empty() && !request.query("recipient")) {
+        request.set_target(
+            with_query(std::string(request.path()) + "?recipient=" + percent_encode(own), request));
+    }
+    co_await parts_.lookup.require_token_of(request.query("recipient").value_or(""), request);
     co_return with_next_page(co_await parts_.relay.read_from_follower(
         &parts_.relay.listed(notifier_name), notifier_name, "/notifications", request));
 }

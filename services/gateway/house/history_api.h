@@ -14,6 +14,7 @@ class HistoryAPI : public PublicHandler {
         ServiceClient& auctions;
         ServiceClient& history;
         const WritePath& writes;
+        const AccountLookup& lookup;
     };
 
     HistoryAPI(RouteGate& gate, Parts parts);

@@ -47,6 +47,12 @@ void add_current_price(Response& refusal, const AuctionDocument& auction) {
     if (in.ok()) refusal.body = std::move(body);
 }
 
+// A read goes to the auction service if the view turns out to have a reference, because only that
+// service knows who may read it.
+std::optional<JSONRequest> copy_unless_anonymous(const JSONRequest& request) {
+    return request.caller().is_anonymous() ? std::nullopt : std::optional(request);
+}
+
 }  // namespace
 
 AuctionsAPI::AuctionsAPI(RouteGate& gate, Scheduler& loop, AuctionsView& view, WritePath& writes,
@@ -158,54 +164,65 @@ void AuctionsAPI::correct(const JSONRequest& request, const Responder& respond) 
 
 void AuctionsAPI::list(const JSONRequest& request, const Responder& respond) {
     const auto query = AuctionListQuery::read(request);
-    if (!has_list(view_, query)) {
-        return relay_.read(request, tagging_content(known_tags(request), query.paged, respond));
-    }
-    when_current(request, respond, [this, query, known = known_tags(request)] {
-        const auto& view = view_;
-        return with_etag(known, query.without_bids, view.last_event_index(),
-                         [&] { return list_answer(loop_, view, query); });
-    });
+    if (!has_list(view_, query)) return list_at_service(request, query.paged, respond);
+    when_current(
+        request, respond,
+        [this, query, respond, known = known_tags(request), own = copy_unless_anonymous(request)] {
+            if (own && view_.has_references()) return list_at_service(*own, query.paged, respond);
+            respond(from_view(with_etag(known, query.without_bids, view_.last_event_index(),
+                                        [&] { return list_answer(loop_, view_, query); })));
+        });
+}
+
+void AuctionsAPI::list_at_service(const JSONRequest& request, bool is_page,
+                                  const Responder& respond) {
+    relay_.read(request, tagging_content(known_tags(request), is_page, respond));
 }
 
 void AuctionsAPI::read(const JSONRequest& request, const Responder& respond) {
     const bool may_be_forgotten =
         view_.complete_after() != 0 && view_.find(auction_id_of(request)) == nullptr;
-    if (may_be_forgotten) return tasks_.add(read_forgotten(request, respond));
+    if (may_be_forgotten) return tasks_.add(read_at_service(request, respond));
     when_current(request, respond,
                  [this, id = auction_id_of(request), without_bids = read_without_bids(request),
-                  known = known_tags(request)]() -> Response {
+                  respond, known = known_tags(request), own = copy_unless_anonymous(request)] {
                      const auto entry = view_.find_entry(id);
-                     if (entry == nullptr) return JSONResponse::error(404, "auction not found");
-                     return with_etag(known, without_bids, entry->changed_index, [&] {
+                     if (entry == nullptr)
+                         return respond(from_view(JSONResponse::error(404, "auction not found")));
+                     if (own && entry->has_reference)
+                         return tasks_.add(read_at_service(*own, respond));
+                     respond(from_view(with_etag(known, without_bids, entry->changed_index, [&] {
                          return auction_answer(loop_, {entry, &entry->document},
                                                entry->document.current(), without_bids);
-                     });
+                     })));
                  });
 }
 
-Task<> AuctionsAPI::read_forgotten(JSONRequest request, Responder respond) {
+Task<> AuctionsAPI::read_at_service(JSONRequest request, Responder respond) {
     const bool without_bids = read_without_bids(request);
     Response answer = co_await relay_.fetch(request);
     const auto changed = answer.headers.find(changed_header);
     const auto index = changed ? parse_number<std::uint64_t>(*changed) : std::nullopt;
     answer.headers.remove(changed_header);
     if (!index || answer.status != 200) co_return respond(std::move(answer));
-    respond(with_etag(known_tags(request), without_bids, *index,
-                      [&answer] { return std::move(answer); }));
+    Response tagged = with_etag(known_tags(request), without_bids, *index,
+                                [&answer] { return std::move(answer); });
+    // The tag is the same with and without a reference.
+    if (!request.caller().is_anonymous()) tagged.headers.set("Cache-Control", "private, no-cache");
+    respond(std::move(tagged));
 }
 
 void AuctionsAPI::when_current(const JSONRequest& request, const Responder& respond,
-                               std::function<Response()> render) {
+                               std::function<void()> then) {
     const auto min_index = request.query_number("min_index", ~0ULL).value_or(0);
-    const auto index = std::max(min_index, writes_.acknowledged_index());
-    view_.when_reached(index, respond, [this, respond, render = std::move(render)] {
-        Response answer = render();
-        // Report the index of the last public event, because the view's own index would reveal the
-        // number of hidden bids.
-        answer.headers.set("Gavel-Index", std::to_string(view_.last_event_index()));
-        respond(std::move(answer));
-    });
+    view_.when_reached(std::max(min_index, writes_.acknowledged_index()), respond, std::move(then));
+}
+
+// Reports the index of the last public event, because the view's own index would reveal the number
+// of hidden bids.
+Response AuctionsAPI::from_view(Response answer) const {
+    answer.headers.set("Gavel-Index", std::to_string(view_.last_event_index()));
+    return answer;
 }
 
 Response AuctionsAPI::with_etag(const Headers& known, bool without_bids, std::uint64_t index,

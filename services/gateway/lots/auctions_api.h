@@ -42,11 +42,13 @@ class AuctionsAPI : public PublicHandler {
     void send_for_bidder(const JSONRequest& request, std::optional<Money> ceiling,
                          const Responder& respond);
     void send_bid(const JSONRequest& request, BidInput&& bid, const Responder& respond);
-    Task<> read_forgotten(JSONRequest request, Responder respond);
-    // Calls `render` once the view includes ?min_index= and every write that this gateway has
+    void list_at_service(const JSONRequest& request, bool is_page, const Responder& respond);
+    Task<> read_at_service(JSONRequest request, Responder respond);
+    // Calls `then` once the view includes ?min_index= and every write that this gateway has
     // acknowledged; answers 503 when that takes too long.
     void when_current(const JSONRequest& request, const Responder& respond,
-                      std::function<Response()> render);
+                      std::function<void()> then);
+    Response from_view(Response answer) const;
     // The answer of `render` with an ETag of the log entry that made this state; 304 when the
     // client has it. `known` has the client's If-None-Match.
     Response with_etag(const Headers& known, bool without_bids, std::uint64_t index,

@@ -5,7 +5,9 @@
 
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
+#include "services/contract/bidder_tokens.h"
 #include "services/contract/limits.h"
+#include "services/contract/names.h"
 #include "services/gateway/requests/account_requests.h"
 #include "services/gateway/requests/answers.h"
 
@@ -75,6 +77,15 @@ Task<json> AccountLookup::find_maximums(JSONRequest request) const {
     Response answer =
         co_await pass_on(auctions_, auction_service_name, following(request, "GET", target));
     co_return object_for(request, std::move(answer)).value("secret_bids", json());
+}
+
+Task<> AccountLookup::require_token_of(std::string name, JSONRequest request) const {
+    if (access_ != AccessMode::tokens || parse_account_name(name)) co_return;
+    if (!name.empty() && normalize_input(name) == request.caller().name) co_return;
+    const auto caller = co_await find(request);
+    if (!caller) throw token_refusal(request.caller());
+    if (is_staff(caller->role) && caller->state == AccountState::active) co_return;
+    throw HTTPError(403, "only the staff can read this about other users");
 }
 
 Task<std::optional<CallerAccount>> AccountLookup::guess(const JSONRequest& request) const {

@@ -45,7 +45,8 @@ struct CallerAccount {
 // to the log need no lookup: the auction service checks them. Loop thread only; borrows the client.
 class AccountLookup {
   public:
-    explicit AccountLookup(ServiceClient& auctions) : auctions_(auctions) {}
+    explicit AccountLookup(ServiceClient& auctions, AccessMode access = AccessMode::open)
+        : auctions_(auctions), access_(access) {}
 
     // The caller's account, which the response then names; nothing if the request has no
     // credential. Throws HTTPError for an invalid credential, or if the auction service fails.
@@ -53,6 +54,10 @@ class AccountLookup {
     Task<std::optional<CallerAccount>> find(JSONRequest request, bool with_bids = false) const;
     // CallerAccount::secret_bids for the free name in the request's `?bidder=`.
     Task<nlohmann::json> find_maximums(JSONRequest request) const;
+    // For a read of what is private to this user. With bidder tokens, throws HTTPError 401 or 403
+    // unless the caller has her token, or is of the staff. "" stands for all users. Accounts have
+    // no such protection.
+    Task<> require_token_of(std::string name, JSONRequest request) const;
     // For decisions that must not fail with the auction service: an unknown caller has no account.
     Task<std::optional<CallerAccount>> guess(const JSONRequest& request) const;
     // The same for an event stream. `then` may run after this object was destroyed.
@@ -61,6 +66,7 @@ class AccountLookup {
 
   private:
     ServiceClient& auctions_;
+    const AccessMode access_;
 };
 
 }  // namespace gavel::gateway

@@ -40,7 +40,8 @@ class Roles {
     unsigned bits_ = 0;
 };
 
-// When a route needs no credential. Accounts of every role may then call it, too.
+// When a route needs no credential. Accounts of every role may then call it, too. The holder of a
+// bidder token can call the routes that are for guests in open mode.
 enum class Guests : std::uint8_t { never, in_open_mode, always };
 
 // Who may call a route. The house counts as an operator. The handler or the service behind it can

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "services/contract/api/request_check.h"
+#include "services/contract/bidder_tokens.h"
 #include "services/gateway/requests/admission.h"
 #include "services/gateway/requests/answers.h"
 
@@ -32,11 +33,11 @@ std::string refusal_of_others(const Roles& roles) {
 }
 
 // Throws HTTPError 401 or 403 unless `callers` admits the caller.
-void check_caller(const Callers& callers, AccessMode access,
+void check_caller(const Callers& callers, AccessMode access, const Caller& sender,
                   const std::optional<CallerAccount>& caller) {
     const bool needs_no_credential =
-        callers.guests == Guests::always ||
-        (callers.guests == Guests::in_open_mode && access == AccessMode::open);
+        callers.guests == Guests::always || (callers.guests == Guests::in_open_mode &&
+                                             (access == AccessMode::open || !sender.name.empty()));
     if (!caller) {
         if (needs_no_credential) return;
         throw unauthorized(account_needed_message);
@@ -84,19 +85,21 @@ Router::Action RouteGate::before_callback(const PublicRoute& route, Router::Acti
 
 Router::Action RouteGate::serve(const PublicRoute& route, RequestTasks::Handler task,
                                 Router::Action callback, RouteOptions options) {
-    served_.push_back({route, api::operation_at(route.method, route.pattern), std::move(task),
-                       std::move(callback), std::move(options)});
+    const api::Operation& operation = api::operation_at(route.method, route.pattern);
+    served_.push_back({route, operation, std::move(task), std::move(callback), std::move(options),
+                       operation.takes_key && !route.passes_key_to_log()});
     return std::bind_front(&RouteGate::answer, this, std::cref(served_.back()));
 }
 
 void RouteGate::answer(const Served& served, const JSONRequest& request, const Responder& respond) {
     const Callers& callers = served.route.callers;
-    if (access_ == AccessMode::accounts && callers.guests != Guests::always &&
-        !request.caller().has_credential()) {
-        throw unauthorized(account_needed_message);
+    if (access_ != AccessMode::open && callers.guests != Guests::always &&
+        request.caller().is_anonymous()) {
+        const bool takes_token =
+            access_ == AccessMode::tokens && callers.guests == Guests::in_open_mode;
+        throw takes_token ? token_refusal(request.caller()) : unauthorized(account_needed_message);
     }
-    const bool is_guarded = served.operation.takes_key && !served.route.passes_key_to_log() &&
-                            RepetitionGuard::has_key(request);
+    const bool is_guarded = served.needs_guard && RepetitionGuard::has_key(request);
     if (callers.is_checked_by_gateway || is_guarded || !served.callback) {
         return tasks_.answer(request, respond, [this, &served, is_guarded](const JSONRequest& own) {
             return check_and_run(&served, own, is_guarded);
@@ -119,7 +122,7 @@ Task<Response> RouteGate::check_and_run(const Served* served, JSONRequest reques
         // The guard responds to most repetitions itself. So the caller is checked also where the
         // auction service would do so, unless that service sees each repetition.
         if (callers.is_checked_by_gateway || !repetition.runs_action || !admission->caller) {
-            check_caller(callers, access_, admission->caller);
+            check_caller(callers, access_, request.caller(), admission->caller);
         }
         request.set_context(admission);
     }

@@ -55,6 +55,7 @@ class RouteGate {
         RequestTasks::Handler task;
         Router::Action callback;  // empty unless `task` is made of it
         RouteOptions options;
+        bool needs_guard;  // if a request has a key
     };
 
     Router::Action serve(const PublicRoute& route, RequestTasks::Handler task,

@@ -160,8 +160,8 @@ struct SettlementAPI::Table {
 };
 
 SettlementAPI::SettlementAPI(RouteGate& gate, Scheduler& loop, ServiceClient& auctions,
-                             const People& people)
-    : PublicHandler(gate), loop_(loop), auctions_(auctions), people_(people) {
+                             const People& people, const AccountLookup& lookup)
+    : PublicHandler(gate), loop_(loop), auctions_(auctions), people_(people), lookup_(lookup) {
     route("GET", "/api/settlement", &SettlementAPI::list);
     route("GET", "/api/settlement/me", &SettlementAPI::list_own);
     route("POST", "/api/settlement/reminders", &SettlementAPI::remind, {run_again("reminded")});
@@ -224,7 +224,7 @@ Task<Response> SettlementAPI::list_as_table(JSONRequest request) {
 
 // Without accounts the lots of each name are public, but not their invoices.
 Task<Response> SettlementAPI::list_own(JSONRequest request) {
-    std::string bidder = normalize_name(request.query("bidder").value_or(""));
+    std::string bidder = normalize_name(request.query("bidder").value_or(request.caller().name));
     std::string query = page_query(request);
     const auto& caller = admission_of(request).caller;
     if (caller && caller->number != house_account) {
@@ -233,6 +233,7 @@ Task<Response> SettlementAPI::list_own(JSONRequest request) {
         throw unauthorized(account_needed_message);
     }
     if (bidder.empty()) throw invalid_field("bidder", "bidder is required");
+    co_await lookup_.require_token_of(bidder, request);
     if (!caller) query += "&public=1";
     co_return page_answer(
         co_await read_named_page(request, "&bidder=" + percent_encode(bidder) + query));

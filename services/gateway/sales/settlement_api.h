@@ -20,7 +20,8 @@ namespace gavel::gateway {
 // everything.
 class SettlementAPI : public PublicHandler {
   public:
-    SettlementAPI(RouteGate& gate, Scheduler& loop, ServiceClient& auctions, const People& people);
+    SettlementAPI(RouteGate& gate, Scheduler& loop, ServiceClient& auctions, const People& people,
+                  const AccountLookup& lookup);
 
   private:
     Task<Response> list(JSONRequest request);
@@ -40,6 +41,7 @@ class SettlementAPI : public PublicHandler {
     Scheduler& loop_;
     ServiceClient& auctions_;
     const People& people_;
+    const AccountLookup& lookup_;
 };
 
 }  // namespace gavel::gateway

@@ -26,10 +26,10 @@ constexpr int retry_jitter_ms = 500;
 }  // namespace
 
 FairShare::Place StreamQuota::take(FairShare::Place place, const std::string& address,
-                                   AccountNumber account) {
-    // All guests in a hall have one address, so a stream with an account counts only for that.
-    const bool has_account = account != house_account;
-    const std::string name = has_account ? name_of_account(account) : address;
+                                   const std::string& user) {
+    // All guests in a hall have one address, so a stream of a known user counts only for her.
+    const bool has_account = !user.empty();
+    const std::string name = has_account ? '@' + user : address;
     std::size_t& count = (*streams_)[name];
     if (count >= (has_account ? limits::max_streams_of_account : limits::max_streams_of_address)) {
         return nullptr;

@@ -28,10 +28,10 @@ namespace gavel::gateway {
 class StreamQuota {
   public:
     // Returns a place that has the given one, and counts until its last copy is destroyed; null if
-    // the account has too many. Only a stream without an account (house_account) counts for its
-    // address.
+    // the user has too many. `user` is the name of an account or of a bidder token. Only a stream
+    // without one counts for its address.
     FairShare::Place take(FairShare::Place place, const std::string& address,
-                          AccountNumber account);
+                          const std::string& user);
 
   private:
     // Open streams, by account (`#42`) and by address; never 0.
@@ -96,6 +96,12 @@ class EventHub : public AuctionsView::Listener {
     // REQUIRES: shape.without_bids, and the view has caught up
     PollText poll(const StreamShape& shape, const std::optional<StreamEventId>& last_event,
                   bool accepts_gzip);
+    // For bidder tokens: a user without an account gets her notices only as a viewer with exactly
+    // her name.
+    void keep_notices_private() {
+        notices_.keep_private();
+        lot_streams_.compare_names_exactly();
+    }
     Counters counters() const;
     bool has_subscribers() const {
         return !subscribers_.empty() || lot_streams_.has_viewers() ||

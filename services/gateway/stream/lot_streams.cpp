@@ -40,7 +40,7 @@ void LotStreams::subscribe(std::shared_ptr<StreamSink> sink, ViewerRequest reque
                            FairShare::Place place, std::int64_t retry_ms) {
     const std::uint64_t number = ++last_viewer_;
     for (std::string& bidder : request.bidders) {
-        bidder = comparable_name(bidder);
+        bidder = key_of(bidder);
         viewers_of_bidders_.emplace(bidder, number);
     }
     const LotViewer stream(request.is_gzip);
@@ -101,6 +101,10 @@ void LotStreams::follow_merges() {
         }
         request_round();
     });
+}
+
+std::string LotStreams::key_of(const std::string& name) const {
+    return has_exact_names_ ? name : comparable_name(name);
 }
 
 void LotStreams::queue_notices(Viewer& viewer, const std::vector<std::string>& bidders,
@@ -179,7 +183,7 @@ void LotStreams::on_event(const Event& event, const AuctionDocument& auction) {
 }
 
 void LotStreams::on_notice(const Notice& notice, std::string_view frame) {
-    if (notice.recipient.empty()) {
+    if (!notice.is_personal()) {
         const auto lot = lots_.find(notice.auction_id);
         if (lot != lots_.end()) lot->second->notices[notice.kind] = frame;
         return;
@@ -187,7 +191,7 @@ void LotStreams::on_notice(const Notice& notice, std::string_view frame) {
     if (last_viewer_ == 0) return;
     if (notices_.size() == limits::notices_kept_for_viewers) notices_.pop_front();
     notices_.push_back({{notice.index, notice.n},
-                        comparable_name(notice.recipient),
+                        key_of(notice.recipient),
                         std::make_shared<const std::string>(frame)});
     const std::string& recipient = notices_.back().recipient;
     for (auto viewer = viewers_of_bidders_.lower_bound({recipient, 0});

@@ -60,6 +60,7 @@ class LotStreams {
     void add_to(StreamCounters& counters) const;
     bool has_viewers() const { return !viewers_.empty(); }
     void set_paused(bool is_paused) { is_paused_ = is_paused; }
+    void compare_names_exactly() { has_exact_names_ = true; }
 
     void on_event(const Event& event, const AuctionDocument& auction);
     // Call this after on_event() for the event that caused the notice. `frame` is the notice's text
@@ -83,7 +84,7 @@ class LotStreams {
     struct Viewer {
         std::shared_ptr<StreamSink> sink;
         FairShare::Place place;
-        ViewerRequest request;  // its bidders are comparable_name()s
+        ViewerRequest request;  // its bidders are key_of() their names
         LotViewer stream;
         std::shared_ptr<Sale> sale = nullptr;
         std::vector<std::uint64_t> unknown_lots = {};  // not in the view yet, which may be behind
@@ -95,7 +96,7 @@ class LotStreams {
     };
     struct KeptNotice {
         StreamPosition position;
-        std::string recipient;  // comparable_name()
+        std::string recipient;  // key_of()
         LotViewer::Text frame;
     };
 
@@ -106,6 +107,7 @@ class LotStreams {
     void follow_in_sale(const Sale& sale, const std::shared_ptr<Lot>& lot);
     void find_unknown_lots(Viewer& viewer);
     // Queues the kept notices to these bidders that come from log entries later than `after`.
+    std::string key_of(const std::string& name) const;
     void queue_notices(Viewer& viewer, const std::vector<std::string>& bidders,
                        std::uint64_t after) const;
     // Returns the bidders that are new to the viewer.
@@ -158,6 +160,7 @@ class LotStreams {
     std::optional<TimerId> timer_;  // only while there are viewers
     bool in_round_ = false;
     bool another_round_ = false;
+    bool has_exact_names_ = false;
     bool is_paused_ = false;
     StreamCounters counters_;
     Lifetime lifetime_;

@@ -11,6 +11,7 @@
 
 #include "common/http/compression.h"
 #include "common/http/invalid_field.h"
+#include "services/contract/bidder_tokens.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/names.h"
@@ -56,6 +57,8 @@ std::optional<ViewerRequest> read_viewer(const JSONRequest& request, const Strea
         std::string name = normalize_name(*text);
         if (name.empty()) throw invalid_field("bidder", "bidder must be a name");
         viewer.bidders.push_back(std::move(name));
+    } else if (!request.caller().name.empty()) {
+        viewer.bidders.push_back(request.caller().name);
     }
     return viewer;
 }
@@ -116,6 +119,12 @@ void StreamAPI::subscribe(const JSONRequest& request, const Responder& respond) 
     shape.notices = request.query("notices") == "1";
     shape.has_quick_pings = request.query("ping") == "1";
     const auto viewer = read_viewer(request, shape);
+    if (access_ == AccessMode::tokens && viewer && !request.caller().is_house) {
+        for (const std::string& name : viewer->bidders) {
+            if (name != request.caller().name && !parse_account_name(name))
+                throw token_refusal(request.caller());
+        }
+    }
     if (!view_.caught_up()) {
         return respond(JSONResponse::unavailable("the gateway is catching up, try again"));
     }
@@ -143,10 +152,12 @@ void StreamAPI::subscribe(const JSONRequest& request, const Responder& respond) 
     const bool follows_account = viewer && request.caller().has_credential();
     if (access_ == AccessMode::open && !follows_account) return respond(start(place, std::nullopt));
     lookup_.guess(request, lifetime_.guard([this, respond, start, place = std::move(place),
-                                            address = request.client()](const auto& caller) {
+                                            address = request.client(),
+                                            name = request.caller().name](const auto& caller) {
         if (access_ == AccessMode::open) return respond(start(place, caller));
-        const auto counted =
-            stream_quota_.take(place, address, caller ? caller->number : house_account);
+        const bool has_account = caller && caller->number != house_account;
+        const auto counted = stream_quota_.take(
+            place, address, has_account ? name_of_account(caller->number) : name);
         if (counted != nullptr) return respond(start(counted, caller));
         respond(JSONResponse::unavailable("too many streams of this account or address", 30));
     }));

@@ -194,6 +194,9 @@ void StreamNotices::finish_entry() {
         append_members(frames, notice);
         frames += "}\n\n";
         listener_(notice, std::string_view(frames).substr(begin));
+        if (is_private_ && notice.is_personal() && !notice.recipient.starts_with('#')) {
+            frames.resize(begin);
+        }
     }
     if (!frames.empty()) window_.attach_notices(std::move(frames));
     clear();

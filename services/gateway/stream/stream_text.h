@@ -111,9 +111,12 @@ class StreamNotices {
     // The last entry has no further events.
     void finish_entry();
     void clear();
+    // Only the listener gets the personal notices for free names.
+    void keep_private() { is_private_ = true; }
 
   private:
     StreamWindow& window_;
+    bool is_private_ = false;
     Listener listener_;
     std::vector<Event> entry_;          // of one log entry and one auction
     std::string leader_before_;         // the highest bidder before this entry

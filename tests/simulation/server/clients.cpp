@@ -105,6 +105,7 @@ std::unique_ptr<Write> Client::make_write() {
                   {"duration_seconds", write->duration_s},
                   {"images", some_images(world_)}};
         add_catalogue_fields(body, writes_.size());
+        if ((writes_.size() & 8) != 0) body["reference"] = std::to_string(writes_.size());
         write->body = json_text(body);
         return write;
     }

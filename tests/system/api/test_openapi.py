@@ -37,6 +37,8 @@ UNANSWERED = {"Webhook.reason", "Snapshot.truncated", "DailyHead", "RefusedBid.c
               "Node", "Transaction", "Account.email", "Account.for_bidding", "Account.language",
               "PostedEvent", "Passkey", "Status.bidder_tokens", "SettlementPage.winners.email",
               "Cluster.public_peers", "Cluster.plain_peers", "Cluster.without_stripe_key"}
+# test_bidder_tokens.py has a key.
+UNANSWERED |= {"Me.bidder"}
 # No mail arrives here; test_sign_in.py signs in with a code.
 UNANSWERED |= {"Account.from_code"}
 # One process has none of these parts, and no failures.
@@ -191,6 +193,7 @@ class Walk(SystemTest):
             "currency": "EUR", "buy_now_price": 200, "buy_now_policy": "always",
             "retractions": True, "seller": self.operator.name,
             "estimate_low": 80, "estimate_high": 120.5, "donor": "The bakery",
+            "reference": "listing-17",
             "soft_close": {"window_seconds": 60, "extension_seconds": 60, "max_times": 3,
                            "hard_end": 8e9}}).json["auction"]["id"]
         self.dutch = self.walk("POST", create, 201, {

@@ -6,6 +6,7 @@ from __future__ import annotations
 import json
 
 from harness.gavel_process import OPERATOR, STOP_WITHIN_S
+from harness.openapi import Description
 from harness.program import main
 from harness.sse import StreamReader
 from harness.system_test import SystemTest
@@ -17,12 +18,12 @@ class Webhooks(SystemTest):
     def setUp(self) -> None:
         self.gavel = self.platform(environment={"WEBHOOK_ALLOW_PRIVATE": "1"})
 
-    def receiver(self) -> Receiver:
+    def receiver(self, **fields) -> Receiver:
         """Is registered, and ends with the test."""
         receiver = Receiver()
         self.addCleanup(receiver.close)
-        self.assert_answer(self.gavel.call("POST", "/api/webhooks", {"url": receiver.url}, OPERATOR),
-                           201)
+        self.assert_answer(
+            self.gavel.call("POST", "/api/webhooks", {"url": receiver.url, **fields}, OPERATOR), 201)
         return receiver
 
     def close(self, auction: str) -> None:
@@ -48,13 +49,61 @@ class Webhooks(SystemTest):
         stream.wait(lambda events: len(notices(events)) >= len(expected), 10, "all notices")
         self.assertEqual([(one["kind"], one["recipient"]) for one in notices(stream.events)],
                          expected)
-        # The data is the same, except for the event's id.
+        # The data is the same, except for the event's id, and the terms of a lot that has ended.
         self.assertCountEqual(
-            [json.loads(message["body"])["data"] for message in receiver.messages],
+            [{name: value for name, value in json.loads(message["body"])["data"].items()
+              if name not in ("seller", "currency")} for message in receiver.messages],
             [{name: value for name, value in notice.items() if name != "event_id"}
              for notice in notices(stream.events)])
         extended = notices(stream.events)[0]
         self.assertEqual(extended["closing_time"] - extended["time"], 3600)
+
+    def messages(self, receiver: Receiver, count: int) -> list[dict]:
+        wait_for(lambda: len(receiver.messages) >= count, 10, "all messages have arrived")
+        api = Description(self.gavel)
+        bodies = [json.loads(message["body"]) for message in receiver.messages]
+        for body in bodies:
+            api.validate({"$ref": "#/components/schemas/WebhookMessage"}, body)
+        return [body["data"] for body in bodies]
+
+    def test_messages_repeat_the_reference_and_an_end_names_seller_and_currency(self):
+        gavel, receiver = self.gavel, self.receiver()
+        terms = {"seller": "sam", "currency": "EUR"}
+        sold = gavel.create(headers=OPERATOR, reference='a "b"', **terms)["id"]
+        unsold = gavel.create(headers=OPERATOR, reference="c", **terms)["id"]
+        plain = gavel.create()["id"]
+        gavel.bid(sold, "ann", 60)
+        gavel.bid(sold, "bob", 70)
+        for lot in (sold, unsold, plain):
+            self.assert_answer(gavel.call("POST", f"/api/auctions/{lot}/close", {}, OPERATOR), 200)
+        names = ("kind", "recipient", "seller", "currency", "reference")
+        self.assertCountEqual(
+            [tuple(data.get(name, "-") for name in names) for data in self.messages(receiver, 5)],
+            [("outbid", "ann", "-", "-", 'a "b"'), ("won", "bob", "sam", "EUR", 'a "b"'),
+             ("lost", "ann", "sam", "EUR", 'a "b"'), ("unsold", "sam", "sam", "EUR", "c"),
+             ("unsold", "", None, None, "-")])
+
+    def test_only_a_webhook_that_names_them_gets_new_lots_and_bids_but_no_sealed_bid(self):
+        gavel, usual = self.gavel, self.receiver()
+        named = self.receiver(kinds=["created", "bid", "won"])
+        rising = gavel.create(headers=OPERATOR, seller="sam", reference="r", proxy=True,
+                              increments=1)["id"]
+        sealed = gavel.create(format="vickrey")["id"]
+        gavel.call("POST", f"/api/auctions/{rising}/bid", {"bidder": "ann", "max_amount": 90})
+        gavel.bid(rising, "bob", 70)
+        self.assert_answer(gavel.bid(sealed, "cy", 80), 200)
+        self.close(sealed)
+        self.assertCountEqual(
+            [(data["kind"], data["recipient"], data["amount"], data.get("reference"))
+             for data in self.messages(named, 6)],
+            [("created", "sam", 50, "r"), ("created", "", 50, None), ("bid", "ann", 50, "r"),
+             ("bid", "bob", 70, "r"), ("bid", "ann", 71, "r"), ("won", "cy", 50, None)])
+        self.assertCountEqual([data["kind"] for data in self.messages(usual, 2)], ["outbid", "won"])
+        hooks = gavel.call("GET", "/api/webhooks", None, OPERATOR).json["webhooks"]
+        self.assertEqual(hooks[1]["kinds"], ["won", "created", "bid"])
+        deliveries = f"/api/webhooks/{hooks[1]['id']}/deliveries"
+        self.assertEqual(len(gavel.call("GET", deliveries, None, OPERATOR).json["deliveries"]), 6)
+        self.assert_answer(gavel.call("GET", "/api/notifications?kinds=bid"), 400)
 
     def test_a_malformed_min_index_is_refused_before_the_request_has_an_effect(self):
         url = self.receiver().url

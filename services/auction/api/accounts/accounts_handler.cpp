@@ -298,7 +298,7 @@ class AccountsHandler : public SubjectHandler {
 
     void append_caller(std::string& body, const CallingAccount& caller, bool with_bids) const {
         JSONObject out(body);
-        out.text("access", submitter_.mode() == AccessMode::open ? "open" : "accounts");
+        out.text("access", to_string(submitter_.mode()));
         if (!caller.role) return out.null("account");
         const Account& account = *accounts().find(caller.number);
         out.begin("account") += std::to_string(caller.number);
@@ -345,8 +345,9 @@ class AccountsHandler : public SubjectHandler {
         if (name.empty() || name.size() > limits::max_bidder_bytes || name.starts_with('#')) {
             throw invalid_field("bidder", "bidder must be a name without an account");
         }
-        return object_response(
-            200, [&](JSONObject& out) { add_secret_bids(out, maximums_of_name(book(), name)); });
+        return object_response(200, [&](JSONObject& out) {
+            add_secret_bids(out, maximums_of_name(book(), name, submitter_.mode()));
+        });
     }
 
     Response list_accounts(const JSONRequest& request) {
@@ -670,7 +671,7 @@ class AccountsHandler : public SubjectHandler {
     void revoke_credential(const JSONRequest& request, const Responder& respond) {
         check(request);
         const auto id = request.path_parameter("id");
-        const auto number = parse_number<CredentialId>(id, 16);
+        const auto number = parse_number<CredentialId, 16>(id);
         const Credential* const credential = number ? accounts().find_credential(*number) : nullptr;
         // The first request may have revoked it.
         if (credential == nullptr && request.header(repeat_header)) {

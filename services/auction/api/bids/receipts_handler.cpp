@@ -11,6 +11,7 @@
 #include "services/auction/api/subject_handler.h"
 #include "services/auction/proofs/bid_receipt.h"
 #include "services/auction/proofs/receipt_writer.h"
+#include "services/contract/bidder_tokens.h"
 
 namespace gavel::auction {
 namespace {
@@ -75,16 +76,9 @@ class ReceiptsHandler : public SubjectHandler {
             return names;
         }
         if (caller.role) throw HTTPError(403, "a receipt is for the bidder's own account only");
-        const auto& proved_name = submitter_.name_check().proved_name;
-        const bool has_tokens = proved_name && submitter_.mode() == AccessMode::open;
-        std::string name = has_tokens ? proved_name(request) : "";
-        if (name.empty()) {
-            throw unauthorized(has_tokens ? "a signed receipt needs the bidder's token: send "
-                                            "Authorization: Bearer TOKEN"
-                                          : account_needed_message);
-        }
-        names.push_back(std::move(name));
-        return names;
+        if (submitter_.mode() != AccessMode::tokens) throw unauthorized(account_needed_message);
+        if (request.caller().name.empty()) throw token_refusal(request.caller());
+        return {request.caller().name};
     }
 
     Task<Response> read_receipt(JSONRequest request) {

@@ -91,12 +91,13 @@ std::vector<SecretBids> secret_bids_of(const AuctionBook& book, AccountNumber ac
     return all;
 }
 
-std::vector<SecretBids> maximums_of_name(const AuctionBook& book, const std::string& name) {
+std::vector<SecretBids> maximums_of_name(const AuctionBook& book, const std::string& name,
+                                         AccessMode mode) {
     std::vector<SecretBids> all;
     const std::size_t hash = spelling_hash(name);
     for (const auto& lot : book.auctions()) {
         const std::string_view leader = leader_with_maximums(*lot);
-        if (!leader.empty() && spelling_hash(leader) == hash && is_same_name(leader, name)) {
+        if (!leader.empty() && spelling_hash(leader) == hash && is_same_user(leader, name, mode)) {
             add_maximums(all, *lot);
         }
     }

@@ -25,7 +25,8 @@ struct SecretBids {
 // These two take time in proportion to the number of auctions.
 std::vector<SecretBids> secret_bids_of(const AuctionBook& book, AccountNumber account);
 // Only the maximums, which a journal shows to everybody. REQUIRES: the name is normalised.
-std::vector<SecretBids> maximums_of_name(const AuctionBook& book, const std::string& name);
+std::vector<SecretBids> maximums_of_name(const AuctionBook& book, const std::string& name,
+                                         AccessMode mode);
 
 // Adds the member `secret_bids`, unless there are none.
 void add_secret_bids(JSONMembers& out, const std::vector<SecretBids>& all);

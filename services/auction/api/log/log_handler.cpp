@@ -163,7 +163,7 @@ class LogHandler : public SubjectHandler {
         if (from && !from_n) throw bad_request("Gavel-Feed-From must be the number of an event");
         house_.feed().read(
             after, std::max<std::uint64_t>(limit, 1), static_cast<std::int64_t>(wait_ms),
-            [this, respond, after, from_n,
+            [this, respond, after, from_n, is_for_service = request.is_from_service(),
              takes_value = request.takes_value()](const EventFeed::Page& whole) {
                 const EventFeed::Page page = from_n ? whole.part(after, *from_n) : whole;
                 if (page.unavailable) {
@@ -189,6 +189,7 @@ class LogHandler : public SubjectHandler {
                 body += R"(,"events":[)";
                 page.append_events(body);
                 body += "]}";
+                if (!is_for_service) remove_references(body);
                 Response response = JSONResponse::rendered(200, std::move(body));
                 if (page.next_n != 0) {
                     response.headers.set(feed_next_header, std::to_string(page.next_n));
@@ -227,6 +228,7 @@ class LogHandler : public SubjectHandler {
                                      bids == "last"     ? Bids::last
                                      : bids == "packed" ? Bids::packed
                                                         : Bids::all);
+        if (!request.is_from_service()) remove_references(page);
         page.pop_back();  // the object gets another member
         append_generations(page, live.book().generations());
         return JSONResponse::rendered(200, std::move(page) + '}');

@@ -21,9 +21,9 @@ class OutageHandler : public SubjectHandler {
     }
 
   private:
-    // Without accounts, services need not share a secret, and any caller can close any lot.
+    // In open mode, services need not share a secret, and any caller can close any lot.
     Response note_gateway(const JSONRequest& request) {
-        if (submitter_.mode() == AccessMode::accounts) require_from_service(request);
+        if (submitter_.mode() != AccessMode::open) require_from_service(request);
         require_caught_up(house_);
         return JSONResponse(200, {{"next_ms", house_.note_gateway_ms()}});
     }

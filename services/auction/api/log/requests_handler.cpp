@@ -8,8 +8,10 @@
 #include "common/http/client/forwarding.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/subject_handler.h"
+#include "services/contract/bidder_tokens.h"
 #include "services/contract/fields.h"
 #include "services/contract/limits.h"
+#include "services/contract/names.h"
 
 namespace gavel::auction {
 namespace {
@@ -82,6 +84,7 @@ class RequestsHandler : public SubjectHandler {
         JSONRequest ending("POST", "/requests/end", "", request.headers());
         ending.headers().set("Idempotency-Key", end_key);
         ending.set_client(request.client());
+        ending.set_caller(request.caller());
         const NoteRequest any_result{};
         const LogResult last = co_await submitter_.find_outcome(ending, caller, any_result);
         if (last.error != SubmitError::none) co_return answer_for(last.error);
@@ -117,11 +120,16 @@ class RequestsHandler : public SubjectHandler {
         }
         JSONRequest write("POST", fields.at("path").text(), "", request.headers());
         write.set_client(request.client());
+        write.set_caller(request.caller());
         const auto bidder = fields.find("bidder");
+        const std::string& proved = request.caller().name;
+        if (bidder && !proved.empty() && normalize_input(bidder->text()) != proved) {
+            throw token_refusal(request.caller());
+        }
         if (bidder) write.set_context(std::make_shared<KeyOfBidder>(bidder->text()));
         // No credential has this id, so the note's fingerprint differs from that of any write.
         const NoteRequest note{.credential = std::numeric_limits<std::uint64_t>::max()};
-        if (caller.number != house_account || bidder) {
+        if (caller.number != house_account || bidder || !proved.empty()) {
             co_return co_await submitter_.submit(request.caller(), &write, note, render_withdrawal);
         }
         // The key belongs to the client's address, which may have changed since the write.

@@ -9,7 +9,6 @@
 
 #include "common/http/client/forwarding.h"
 #include "common/http/invalid_field.h"
-#include "common/http/piece_stream.h"
 #include "services/auction/api/answers.h"
 #include "services/contract/limits.h"
 
@@ -28,120 +27,47 @@ bool fits(const AuctionListQuery& query, const Auction& auction, const auto& mak
            (!query.words || text.has_words(*query.words));
 }
 
-// A list of auctions in order of creation. It chooses them at once, and renders them piece by
-// piece, so that a long list holds up no bid. Borrows the book.
-class AuctionPage {
-  public:
-    AuctionPage(const LiveBook& live, const AuctionListQuery& query, std::size_t limit,
-                ArchivedAuctions archived)
-        : live_(live), query_(query), limit_(limit), archived_(std::move(archived)) {}
+// Of an auction in the book. add_archived() chooses among the others.
+bool is_wanted(const LiveBook& live, const AuctionListQuery& query, const Auction& auction) {
+    return fits(query, auction, [&]() -> const SearchText& { return live.search_text(auction); });
+}
 
-    // Chooses the auctions after this number.
-    void choose(std::uint64_t after) {
-        auto left = archived_.begin();
-        // Adds the archived auctions before this number.
-        const auto add_left = [&](std::uint64_t before) {
-            for (; left != archived_.end() && left->first < before; ++left) {
-                if (!add(left->second)) return false;
-            }
-            return true;
-        };
-        const auto& auctions = live_.book().auctions();
-        auto next = std::partition_point(auctions.begin(), auctions.end(),
-                                         [after](const auto& one) { return one->number <= after; });
-        for (; next != auctions.end(); ++next) {
-            const Auction& auction = **next;
-            if (!is_wanted(auction)) continue;
-            if (!add_left(auction.number) || !add(auction)) return;
+// Adds the auctions after this number to the page.
+void choose(AuctionPage& page, const LiveBook& live, const AuctionListQuery& query,
+            ArchivedAuctions archived, std::uint64_t after) {
+    auto left = archived.begin();
+    // Adds the archived auctions before this number.
+    const auto add_left = [&](std::uint64_t before) {
+        for (; left != archived.end() && left->first < before; ++left) {
+            if (!page.add_archived(std::move(left->second))) return false;
         }
-        add_left(std::numeric_limits<std::uint64_t>::max());
-    }
-    // Chooses the lots from this position in the catalogue on.
-    void choose(const Sale& sale, std::size_t first) {
-        std::map<AuctionId, const Auction*> left;
-        for (const auto& [number, auction] : archived_) left.emplace(auction.id, &auction);
-        for (std::size_t position = first; position < sale.lots.size(); ++position) {
-            const AuctionId id = sale.lots[position].id;
-            const Auction* auction = live_.book().find(id);
-            const bool has_left = auction == nullptr;
-            if (has_left && !left.contains(id)) continue;
-            if (has_left) auction = left.at(id);
-            if ((has_left || is_wanted(*auction)) && !add(*auction)) return;
-        }
-    }
-    const std::string& next() const { return next_; }
-
-    Piece append_piece(std::string& out) {
-        if (rendered_ == 0) out += R"({"auctions":[)";
-        for (; rendered_ < listed_.size(); ++rendered_) {
-            if (out.size() >= limits::response_piece_bytes) return Piece::more;
-            if (rendered_ > 0) out += ',';
-            if (!append(out, std::move(listed_[rendered_]))) return Piece::lost;
-        }
-        out += next_.empty() ? "]}" : R"(],"next":")" + next_ + "\"}";
-        return Piece::last;
-    }
-
-  private:
-    struct Listed {
-        AuctionId id = 0;
-        std::uint64_t number = 0;
-        // Of an auction that is not over, as it was when it was chosen. Others are rendered late.
-        std::shared_ptr<const AuctionDocument> document = nullptr;
-        AuctionDocument::Version version = {};
+        return true;
     };
-
-    // Of an auction in the book. add_archived() has chosen among the others.
-    bool is_wanted(const Auction& auction) const {
-        return fits(query_, auction,
-                    [&]() -> const SearchText& { return live_.search_text(auction); });
+    const auto& auctions = live.book().auctions();
+    auto next = std::partition_point(auctions.begin(), auctions.end(),
+                                     [after](const auto& one) { return one->number <= after; });
+    for (; next != auctions.end(); ++next) {
+        const Auction& auction = **next;
+        if (!is_wanted(live, query, auction)) continue;
+        if (!add_left(auction.number) || !page.add(auction)) return;
     }
+    add_left(std::numeric_limits<std::uint64_t>::max());
+}
 
-    // False when the page is full.
-    bool add(const Auction& auction) {
-        const bool is_long =
-            text_bytes_ > limits::auction_page_bytes || bids_ > limits::auction_page_bids;
-        if (listed_.size() == limit_ || (query_.paged && is_long)) {
-            next_ = std::to_string(listed_.empty() ? 0 : listed_.back().id);
-            return false;
+// Adds the lots from this position in the catalogue on.
+void choose(AuctionPage& page, const LiveBook& live, const AuctionListQuery& query,
+            ArchivedAuctions archived, const Sale& sale, std::size_t first) {
+    std::map<AuctionId, Auction*> left;
+    for (auto& [number, auction] : archived) left.emplace(auction.id, &auction);
+    for (std::size_t position = first; position < sale.lots.size(); ++position) {
+        const AuctionId id = sale.lots[position].id;
+        if (const Auction* const auction = live.book().find(id)) {
+            if (is_wanted(live, query, *auction) && !page.add(*auction)) return;
+        } else if (left.contains(id) && !page.add_archived(std::move(*left.at(id)))) {
+            return;
         }
-        Listed& listed = listed_.emplace_back(Listed{auction.id, auction.number});
-        if (!is_over(auction.status)) {
-            listed.document = live_.document(auction.id);
-            listed.version = listed.document->current();
-        }
-        text_bytes_ +=
-            auction.name.size() + (auction.description ? auction.description->size() : 0);
-        bids_ += auction.bids.size();
-        return true;
     }
-
-    // False if the auction has left the book since it was chosen.
-    bool append(std::string& out, Listed listed) {
-        if (const auto left = archived_.extract(listed.number)) {
-            const AuctionDocument document = render(left.mapped(), live_.book().public_clock());
-            document.append_json(out, document.current(), query_.without_bids);
-            return true;
-        }
-        if (listed.document == nullptr) {
-            listed.document = live_.document(listed.id);
-            if (listed.document == nullptr) return false;
-            listed.version = listed.document->current();
-        }
-        listed.document->append_json(out, listed.version, query_.without_bids);
-        return true;
-    }
-
-    const LiveBook& live_;
-    const AuctionListQuery query_;
-    const std::size_t limit_;
-    ArchivedAuctions archived_;
-    std::vector<Listed> listed_;
-    std::size_t text_bytes_ = 0;
-    std::size_t bids_ = 0;
-    std::size_t rendered_ = 0;
-    std::string next_;
-};
+}
 
 // Adds the auctions that are on the list after this number.
 void add_archived(ArchivedAuctions& archived, const std::vector<LeftAuction>& found,
@@ -284,23 +210,20 @@ Task<const Auction*> last_listed(AuctionHouse* house, std::optional<AuctionId> a
     co_return last;
 }
 
-Task<Response> auction_list_response(AuctionHouse* house, AuctionListQuery query) {
+Task<Response> auction_list_response(AuctionHouse* house, AuctionListQuery query,
+                                     ListReader reader) {
     const Auction* const last = co_await last_listed(house, query.after);
     const ListRange range = list_range(house->live().book(), query, last);
     ArchivedAuctions archived = co_await archived_in_range(house, query, range);
 
     const LiveBook& live = house->live();
-    const auto page = std::make_shared<AuctionPage>(live, query, range.limit, std::move(archived));
+    AuctionPage page(live, query, range.limit, std::move(reader));
     if (!query.sale_id) {
-        page->choose(range.after);
+        choose(page, live, query, std::move(archived), range.after);
     } else if (const Sale* const sale = live.book().sales().find(*query.sale_id)) {
-        page->choose(*sale, range.first);
+        choose(page, live, query, std::move(archived), *sale, range.first);
     }
-    Response response =
-        response_in_pieces(house->scheduler(), "application/json",
-                           [page](std::string& out) { return page->append_piece(out); });
-    response.headers.set("Gavel-Index", std::to_string(live.book().last_index()));
-    if (query.paged) response.headers.set(next_header, page->next());
+    Response response = std::move(page).response(house->scheduler());
     if (!query.paged && range.after > 0) response.headers.set("Gavel-Truncated", "true");
     co_return response;
 }

@@ -6,6 +6,7 @@
 
 #include "common/http/response.h"
 #include "common/runtime/task.h"
+#include "services/auction/api/lots/auction_page.h"
 #include "services/auction/house/auction_house.h"
 #include "services/contract/input.h"
 
@@ -15,7 +16,9 @@ namespace gavel::auction {
 // last one "next", the `after` of the next page. A sale's lots are in catalogue order; other
 // searches leave out the archive. Throws HTTPError 400 if `after` is no auction, 404 for an unknown
 // sale, and 503 if the archive cannot be read now. Borrows the house.
-Task<Response> auction_list_response(AuctionHouse* house, AuctionListQuery query);
+// REQUIRES: !query.has_filters()
+Task<Response> auction_list_response(AuctionHouse* house, AuctionListQuery query,
+                                     ListReader reader);
 
 // The lots of the sale that have left the book, at most `most` from this position in its catalogue.
 std::vector<AuctionId> archived_lots(const AuctionBook& book, const Sale& sale,

@@ -5,6 +5,7 @@
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/lots/auction_list.h"
+#include "services/auction/api/lots/filtered_list.h"
 #include "services/auction/api/lots/settlements.h"
 #include "services/auction/api/subject_handler.h"
 #include "services/auction/lot_json/create_input.h"
@@ -47,22 +48,32 @@ class AuctionsHandler : public SubjectHandler {
                                          : NewAuction{read_new_lot(request.object(), *sale), {}};
         api::with_warnings(std::move(lot.ignored), respond, [&](const Responder& warning) {
             submitter_.submit(request, std::move(lot.create),
-                              submitter_.render_auction(request, 201), warning);
+                              submitter_.render_own_auction(request, 201), warning);
         });
     }
 
+    CallingAccount reader_of(const JSONRequest& request) const {
+        return find_reader(request.caller(), book().accounts(), house_.clock().now_us());
+    }
+
     Task<Response> list_auctions(const JSONRequest& request) {
-        return auction_list_response(&house_, AuctionListQuery::read(request));
+        AuctionListQuery query = AuctionListQuery::read(request);
+        ListReader reader{request.caller(), reader_of(request), submitter_.mode()};
+        if (query.has_filters())
+            return filtered_list_response(&house_, std::move(query), std::move(reader));
+        return auction_list_response(&house_, std::move(query), std::move(reader));
     }
 
     Response get_auction(const JSONRequest& request) {
         const bool lean = read_without_bids(request);
         const auto document = house_.live().document(auction_id_of(request));
         if (document == nullptr) throw HTTPError(404, "auction not found");
-        Response response = auction_answer(house_.scheduler(), document, document->current(), lean);
+        const Auction& lot = *house_.live().find(document->id());
+        Response response = auction_answer(
+            house_.scheduler(), document, document->current(), lean,
+            reference_for(request.caller(), reader_of(request), lot, book().accounts()));
         response.headers.set("Gavel-Index", std::to_string(house_.live().book().last_index()));
-        const std::uint64_t changed_index = house_.live().find(document->id())->changed_index;
-        response.headers.set(changed_header, std::to_string(changed_index));
+        response.headers.set(changed_header, std::to_string(lot.changed_index));
         return response;
     }
 
@@ -78,7 +89,7 @@ class AuctionsHandler : public SubjectHandler {
             const Sale* const sale = lot == nullptr ? nullptr : book.sales().find(lot->sale_id());
             if (sale != nullptr) edit.kind = kind_in_sale(edit.kind->is_live, *sale);
         }
-        Render render = naming_broken_rule(submitter_.render_auction(request, 200), edit);
+        Render render = naming_broken_rule(submitter_.render_own_auction(request, 200), edit);
         submitter_.submit(request, std::move(edit), std::move(render), respond);
     }
 
@@ -103,7 +114,7 @@ class AuctionsHandler : public SubjectHandler {
     template <class T>
     void end_auction(const JSONRequest& request, const Responder& respond) {
         submitter_.submit(request, T{auction_id_of(request)},
-                          submitter_.render_auction(request, 200), respond);
+                          submitter_.render_own_auction(request, 200), respond);
     }
 
     void extend_auctions(const JSONRequest& request, const Responder& respond) {

@@ -13,11 +13,11 @@ namespace {
 
 // The fields of a lot that a consignor may set. Only the house may set any other field, so a new
 // field is closed to consignors until it is added here.
-constexpr std::array<std::string_view, 22> consignors_fields = {
+constexpr std::array<std::string_view, 23> consignors_fields = {
     "sale_id",      "name",          "description", "starting_bid",  "category",       "images",
     "estimate_low", "estimate_high", "donor",       "format",        "currency",       "seller",
     "increments",   "proxy",         "reserve",     "buy_now_price", "buy_now_policy", "soft_close",
-    "dutch",        "retractions",   "sell_twice",  "bids_on_steps"};
+    "dutch",        "retractions",   "sell_twice",  "bids_on_steps", "reference"};
 
 bool is_live_by_default(const Sale& sale) {
     const nlohmann::json defaults = try_parse_json(sale.details.defaults);

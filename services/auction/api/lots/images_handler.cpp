@@ -48,7 +48,7 @@ class ImagesHandler : public SubjectHandler {
         const AuctionBook& book = house_.live().book();
         const CallingAccount caller = caller_of(request);
         Action create = CreateAuction();
-        authorize(create, caller, submitter_.mode(), book, nullptr);
+        authorize(create, request.caller(), caller, submitter_.mode(), book, nullptr);
         const std::string client = client_of(request);
         const FairShare::Place place = uploads_.take(client);
         if (place == nullptr)

@@ -13,6 +13,7 @@
 #include "services/auction/api/subject_handler.h"
 #include "services/auction/book/decisions/reserve_warning.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/contract/bidder_tokens.h"
 #include "services/contract/fields.h"
 #include "services/contract/input.h"
 #include "services/contract/list_page.h"
@@ -47,11 +48,14 @@ class ReservesHandler : public SubjectHandler {
     // Only operators and the lot's consignor may read the reserve.
     Response get_reserve(const JSONRequest& request) {
         const CallingAccount caller = caller_of(request);
-        require(AccessMode::accounts, Right::close, caller, Relation::self);
-        const AuctionRules& rules = lot_of(request).rules_or_plain();
-        const bool is_own = book().accounts().is_one_person(rules.seller, caller.name());
-        require(AccessMode::accounts, Right::close, caller,
-                is_own ? Relation::self : Relation::other);
+        const bool has_token = !request.caller().name.empty();
+        if (!has_token) require(AccessMode::accounts, Right::close, caller, Relation::self);
+        const Auction& lot = lot_of(request);
+        if (!is_seller_or_operator(request.caller(), caller, lot, book().accounts())) {
+            if (has_token) throw token_refusal(request.caller());
+            require(AccessMode::accounts, Right::close, caller, Relation::other);
+        }
+        const AuctionRules& rules = lot.rules_or_plain();
         return object_response(200, [&rules](JSONObject& out) {
             rules.reserve ? out.money("reserve", *rules.reserve) : out.null("reserve");
         });

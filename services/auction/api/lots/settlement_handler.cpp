@@ -91,7 +91,7 @@ class SettlementHandler : public SubjectHandler {
         co_await recall_with_links(id, request, of_owner);
         require_caught_up(house_);
         const CallingAccount caller = caller_of(request);
-        require_right(of_owner, caller);
+        require_right(of_owner, request.caller());
         const Auction* const old = book().find(id);
         if (old == nullptr) throw HTTPError(404, "auction not found");
         const SaleId sale_id = sale_of_create(request.object());
@@ -103,15 +103,17 @@ class SettlementHandler : public SubjectHandler {
         fields.erase("sell_twice");
         if (is_linked) {
             AuctionRules rules = old->rules_or_plain();
-            const bool is_owner =
-                caller.role && book().accounts().is_one_person(rules.seller, caller.name());
+            const bool reads_secrets =
+                is_seller_or_operator(request.caller(), caller, *old, book().accounts());
+            const std::string reference = old->details_or_empty().reference;
+            if (reads_secrets && !reference.empty()) fields.emplace("reference", reference);
             // Outside sales, the house's own lots have the operator who made them as their seller.
             const Account* const seller = book().accounts().find(account_named(rules.seller));
             if (!old->place && seller != nullptr && seller->rights.role == Role::manager) {
                 rules.seller.clear();
             }
             inherit_terms(fields, rules, sale == nullptr ? "" : sale->details.currency.code,
-                          is_owner || caller.role == Role::manager);
+                          reads_secrets);
         }
         CreateAuction create =
             sale == nullptr ? read_strictly(request, fields) : read_new_lot(fields, *sale);
@@ -119,7 +121,7 @@ class SettlementHandler : public SubjectHandler {
             Fields(request.object()).is_set("sell_twice") && is_linked && can_refuse();
         if (is_linked && can_refuse()) create.relists = id;
         co_return co_await submitter_.submit(request, std::move(create),
-                                             submitter_.render_auction(request, 201));
+                                             submitter_.render_own_auction(request, 201));
     }
 
     bool is_rehearsal(SaleId id) const {
@@ -200,11 +202,13 @@ class SettlementHandler : public SubjectHandler {
     }
 
     // Throws HTTPError.
-    void require_right(Action action, const CallingAccount& caller) const {
+    void require_right(Action action, const Caller& sender) const {
+        const CallingAccount caller =
+            find_account(sender, book().accounts(), house_.clock().now_us());
         const Auction* const lot = house_.live().find(auction_of(action));
         const bool needs_account = lot != nullptr && lot->needs_account;
-        authorize(action, caller, needs_account ? AccessMode::accounts : submitter_.mode(), book(),
-                  lot);
+        authorize(action, sender, caller, needs_account ? AccessMode::accounts : submitter_.mode(),
+                  book(), lot);
     }
 
     // Recalls archived auctions into the book, so that the house can change them. Ends when all of
@@ -212,7 +216,7 @@ class SettlementHandler : public SubjectHandler {
     Task<> recall(std::vector<AuctionId> ids, Caller sender, Action action) {
         for (auto left = archived_among(ids); !left.empty(); left = archived_among(ids)) {
             require_caught_up(house_);
-            require_right(action, find_account(sender, book().accounts(), house_.clock().now_us()));
+            require_right(action, sender);
             for (auto id = left.rbegin(); id != left.rend(); ++id) {
                 const AuctionHouse::ArchiveRead read = co_await read_archived_lot(house_, *id);
                 if (read == AuctionHouse::ArchiveRead::unavailable) {

@@ -89,7 +89,7 @@ class SeatsHandler : public SeatRoutes {
         const SaleId id = wanted.action.sale_id;
         const SeatScope scope = scope_of(wanted.action);
         Action action = wanted.action;
-        authorize(action, caller, AccessMode::accounts, book(), nullptr);
+        authorize(action, request.caller(), caller, AccessMode::accounts, book(), nullptr);
         // The request without its body, because the log of a cluster keeps a hash of the body,
         // with which a guessed name could be confirmed.
         JSONRequest keys(request.method(), request.target(), "", request.headers());

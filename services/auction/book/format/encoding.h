@@ -88,7 +88,8 @@ void fields(Is<LotDetails> auto& details, auto& codec) {
                    field<2, 17>(details.estimate_high),  //
                    field<3, 17>(details.donor),          //
                    field<4, 19>(details.hammer_tax),     //
-                   field<5, 21>(details.value));
+                   field<5, 21>(details.value),          //
+                   field<6, 36>(details.reference));
     require_units(details.value.value_or(0), 0, codec);
     require_percent(details.hammer_tax.value_or(0), codec);
 }

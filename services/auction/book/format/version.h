@@ -49,7 +49,8 @@ namespace gavel::auction {
 //     refunds of a lot with its premium; discounts on the whole bill that include tax; a close
 //     that takes an item off the screen; slips that end sooner when a bidder gets another role;
 //     confirmed payments; paid bills that a closed sale issues;
-//     transactions that one entry records and carries out; added participants
+//     transactions that one entry records and carries out; added participants;
+//     the references of lots
 inline constexpr std::uint8_t format_version = 36;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
