@@ -19,7 +19,7 @@ namespace {
 struct Settlement : Gated {
     testing::FakeServiceClient names;
     People people{auctions, &names};
-    SettlementAPI api{gate, scheduler, auctions, people};
+    SettlementAPI api{gate, scheduler, auctions, people, lookup};
 
     // As the house.
     std::shared_ptr<Response> ask(const std::string& method, const std::string& rest) {

@@ -183,6 +183,7 @@ TEST_CASE("webhooks that only an old file has stay, and are reported as changed"
     { NoticeStore store(path); }
     // As version 3 made it.
     Database(path).execute(
+        "ALTER TABLE notices DROP lot;"
         "DROP TABLE numbering; DROP INDEX notices_by_number; ALTER TABLE notices DROP number;"
         "DROP TABLE shared_failures; DROP INDEX failed_deliveries;"
         "DROP INDEX pending_deliveries; DROP INDEX due_deliveries;"

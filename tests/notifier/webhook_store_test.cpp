@@ -79,7 +79,7 @@ TEST_CASE("every attempt sends the same message") {
     CHECK(first.body == R"({"type":"auction.won","timestamp":"1970-01-01T00:00:01Z","position":1,)"
                         R"("data":{"kind":"won",)"
                         R"("auction_id":"101","recipient":"ann","amount":60.0,"time":1.0,)"
-                        R"("reason":"Closed manually"}})");
+                        R"("reason":"Closed manually","seller":null,"currency":null}})");
     CHECK(first.message_id == message_to_ann(1));
     CHECK(first.webhook.secret == secret);
     notifier.webhooks.record(first, DeliveryResult::failed, now_us);

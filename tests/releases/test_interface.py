@@ -93,7 +93,7 @@ class Interface(SystemTest):
         minted_s, key, name, token = (RELEASES / "0.1/bidder_token.txt").read_text().splitlines()
         gavel = self.platform(environment={"BIDDER_TOKEN_KEY": key, **clock_at(int(minted_s))})
         self.addCleanup(remove_shared_memory, gavel.one.pid)
-        path = f"/api/auctions/{gavel.create(proxy=True, increments=1)['id']}/bid"
+        path = f"/api/auctions/{gavel.create(headers=OPERATOR, proxy=True, increments=1)['id']}/bid"
         bid = {"bidder": name, "max_amount": 99}
         self.assert_answer(gavel.call("POST", path, bid), 401)
         self.assert_answer(gavel.call("POST", path, bid, {"Authorization": f"Bearer {token}"}), 200)

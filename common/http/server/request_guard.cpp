@@ -133,8 +133,9 @@ void RequestGuard::check_site(const JSONRequest& request) const {
     }
     if (!bearer_token(headers).value_or("").starts_with(token_prefix) &&
         request.caller().name.empty()) {
-        throw HTTPError(
-            403, "a write request from a page of another site must use a token, not a cookie");
+        throw HTTPError(403,
+                        "a write from a page of another site must send a user's token in "
+                        "Authorization, not a cookie or ADMIN_TOKEN");
     }
 }
 

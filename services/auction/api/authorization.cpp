@@ -319,8 +319,10 @@ class Authorization {
     void check(Right right, Relation relation) const {
         const Access result = access(mode_, right, caller_.role, relation, caller_.state);
         if (result == Access::allowed) return;
-        throw result == Access::no_token ? token_refusal(sender_)
-                                         : refusal_of(result, right, caller_);
+        if (result == Access::no_token) throw token_refusal(sender_);
+        if (result == Access::no_credential && has_token())
+            throw HTTPError(403, "a bidder's token does not have this right");
+        throw refusal_of(result, right, caller_);
     }
 
     bool has_token() const { return mode_ == AccessMode::tokens && !sender_.name.empty(); }

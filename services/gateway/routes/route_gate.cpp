@@ -40,6 +40,7 @@ void check_caller(const Callers& callers, AccessMode access, const Caller& sende
                                              (access == AccessMode::open || !sender.name.empty()));
     if (!caller) {
         if (needs_no_credential) return;
+        if (!sender.name.empty()) throw HTTPError(403, "a bidder's token does not have this right");
         throw unauthorized(account_needed_message);
     }
     if (caller->state != AccountState::active && !callers.suspended_too) {

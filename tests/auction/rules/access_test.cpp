@@ -15,6 +15,7 @@ char letter_of(Access access) {
         case Access::allowed: return '+';
         case Access::no_credential: return 'c';
         case Access::reserved_name: return 'r';
+        case Access::no_token: return 't';
         case Access::suspended: return 's';
         case Access::other_account: return 'a';
         case Access::not_owner: return 'o';
@@ -70,6 +71,26 @@ TEST_CASE("the rights of each role to each action, in both modes and in each sta
             CAPTURE(static_cast<int>(row.relation));
             CHECK(rights == (mode == open ? row.in_open : row.in_accounts));
         }
+    }
+}
+
+TEST_CASE("with bidder tokens, a free name is for its token and for operators") {
+    const auto letter = [](Right right, std::optional<Role> role, Relation relation) {
+        return letter_of(access(AccessMode::tokens, right, role, relation, AccountState::active));
+    };
+    for (const Right right : {Right::bid, Right::retract, Right::create, Right::close}) {
+        CAPTURE(static_cast<int>(right));
+        CHECK(letter(right, std::nullopt, Relation::proved) == '+');
+        CHECK(letter(right, Role::manager, Relation::nobody) == '+');
+        for (const Relation relation : {Relation::nobody, Relation::self, Relation::other}) {
+            CHECK(letter(right, std::nullopt, relation) == 't');
+        }
+        for (const Role role : {Role::bidder, Role::seller, Role::auditor, Role::clerk}) {
+            CHECK(letter(right, role, Relation::nobody) != '+');
+        }
+    }
+    for (const Right right : {Right::desk, Right::operate, Right::credentials}) {
+        CHECK(letter(right, std::nullopt, Relation::proved) == 'c');
     }
 }
 

@@ -304,11 +304,16 @@ class BidderTokens(TokensTest):
         gavel = self.keyed()
         bid = f"/api/auctions/{gavel.create(headers=OPERATOR, **self.RULES)['id']}/bid"
         good = token_of("ann")
-        for token in (token_of("ann", -1), token_of("ann", key=KEY + "x"), good[:-1], good + "0",
-                      "626f62" + good[6:], "..", ".", "x" * 3000):
+        wrong = (token_of("ann", key=KEY + "x"), good[:-1], good + "0", "626f62" + good[6:], "..",
+                 ".", "x" * 3000, good.upper())
+        for token, reason in (*((one, "token is wrong") for one in wrong),
+                              (token_of("ann", -1), "has expired"),
+                              (token_of("ann", int(time.time()) * 999), "in whole Unix seconds"),
+                              (token_of("ann "), "blanks only"), (token_of("a\u200bnn"), "invisible"),
+                              (token_of("#1"), "reserved for accounts")):
             answer = gavel.call("POST", bid, {"bidder": "ann", "max_amount": 90}, bearer(token))
-            self.assertEqual((answer.status, answer.error),
-                             (401, "the bidder's token is wrong, or has expired"))
+            self.assertEqual(answer.status, 401)
+            self.assertIn(reason, answer.error)
         printed = run_gavel("token", "ann", environment=gavel.environment).stdout.strip()
         self.assertAlmostEqual(int(printed.split(".")[1]), time.time() + 86_400, delta=600)
         gavel.restart()
@@ -328,7 +333,8 @@ class BidderTokens(TokensTest):
                 (lot + "/retract", {"bidder": person.name}, forged, 401),
                 ("/api/auctions", {**LAMP, "seller": person.name}, forged, 401),
                 (lot + "/bid", {"bidder": "ann", "max_amount": 99}, person.headers, 403),
-                (lot + "/cancel", {}, bearer(token_of("ann")), 401)):
+                (lot + "/cancel", {}, bearer(token_of("ann")), 403),
+                ("/api/webhooks", {}, bearer(token_of("ann")), 403)):
             with self.subTest(path=path, body=body):
                 self.assert_answer(gavel.call("POST", path, body, headers), status)
 
