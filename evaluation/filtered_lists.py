@@ -1,19 +1,19 @@
 """The time of the first page of each filter of `GET /api/auctions`, among few and among many lots.
 
-Nine tenths of each house's lots are archived. Each page has equally many lots in both houses, because
-the user, the seller and the reference that are asked for have as many in each. Their lots lie evenly
-among the others. Needs libfaketime."""
+Nine tenths of each house's lots are archived. Each page has equally many lots in both houses,
+because the user, the seller and the reference that are asked for have as many in each. Their lots
+lie evenly among the others. Needs libfaketime."""
 
 from __future__ import annotations
 
 import contextlib
 import functools
-import random
 import runpy
 import sqlite3
 import statistics
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Iterator
 
@@ -21,37 +21,54 @@ import servers
 from bench import Bench, Result, median, table
 from ended_auctions import Catalogue, Connection
 from growing_sales import CLOCK
+from http_exchange import ExchangeError
 from servers import Server, ServerError, wait_for
 
 TOKEN = "the token of the site's backend"
 SIZES = (1_000, 100_000)
 PAGE = 20
 OWN_LOTS = 50  # of the user, of the seller, and without a bid
-LOTS_AT_ONCE = 200
+CONNECTIONS = 16
+LOTS_IN_TURN = 50  # on one connection
 READS = 50
 
 
-def add_lots(url: str, numbers: range, total: int, are_closed: bool) -> None:
-    catalogue, connection = Catalogue(numbers.start), Connection(url, TOKEN)
-    choice = random.Random(numbers.start)
+def post(connection: Connection, path: str, body: dict) -> dict:
+    """The server refuses writes for a moment while it archives a whole house at once."""
+    for _ in range(100):
+        try:
+            return connection.post(path, body)
+        except ExchangeError as error:
+            if error.kind != "status 503":
+                raise
+            time.sleep(0.5)
+    raise ServerError("the server stays overloaded")
+
+
+def add_batch(url: str, total: int, are_closed: bool, batch: range) -> None:
+    catalogue, connection = Catalogue(batch.start), Connection(url, TOKEN)
     step = max(total // OWN_LOTS, 3)
-    for first in numbers[::LOTS_AT_ONCE]:
-        batch = range(first, min(first + LOTS_AT_ONCE, numbers.stop))
-        lots = [catalogue.auction() | {
-            "seller": "sam" if number % step == 0 else f"seller {choice.randrange(total // 10 + 1)}",
-            "reference": f"listing {number}", "currency": "EUR", "duration_seconds": 10**6}
-            for number in batch]
-        created = connection.post("/api/auctions/bulk", {"auctions": lots})["results"]
-        for number, lot, result in zip(batch, lots, created, strict=True):
-            path = f"/api/auctions/{result['auction']['id']}"
-            bids = list(catalogue.bids(lot["starting_bid"], 4))
-            if number % step == 1:
-                bids[0]["bidder"] = "ann"
-            if number % step != 2:
-                connection.post(path + "/bids/bulk", {"bids": bids})
-            if are_closed or number % 2 == 0:
-                connection.post(path + "/close", {})
+    for number in batch:
+        seller = "sam" if number % step == 0 else f"seller {catalogue.pick(total // 10)}"
+        lot = catalogue.auction()
+        lot.update(seller=seller, reference=f"listing {number}", currency="EUR",
+                   duration_seconds=10**6)
+        path = "/api/auctions/" + post(connection, "/api/auctions", lot)["auction"]["id"]
+        bids = list(catalogue.bids(lot["starting_bid"], 4))
+        if number % step == 1:
+            bids[0]["bidder"] = "ann"
+        if number % step != 2:
+            post(connection, path + "/bids/bulk", {"bids": bids})
+        if are_closed or number % 2 == 0:
+            post(connection, path + "/close", {})
     connection.close()
+
+
+def add_lots(url: str, numbers: range, total: int, are_closed: bool) -> None:
+    batches = [numbers[first:first + LOTS_IN_TURN]
+               for first in range(0, len(numbers), LOTS_IN_TURN)]
+    with ThreadPoolExecutor(CONNECTIONS) as pool:
+        list(pool.map(functools.partial(add_batch, url, total, are_closed), batches))
 
 
 def archived_lots(folder: Path) -> int:

@@ -1,5 +1,6 @@
 #include "services/auction/house/archive_index.h"
 
+#include <ranges>
 #include <set>
 #include <string>
 
@@ -19,6 +20,20 @@ std::set<Term> all_terms_of(const Auction& lot) {
     return terms;
 }
 
+// Runs both statements with each term of the lot as ?1, and its id as ?2. The second also gets its
+// end as ?3.
+void run_for_terms(Database& database, const Auction& lot, const char* by_id_sql,
+                   const char* by_end_sql) {
+    Statement by_id(database, by_id_sql);
+    Statement by_end(database, by_end_sql);
+    by_id.bind(2, lot.id);
+    by_end.bind(2, lot.id).bind(3, end_us_of(lot));
+    for (const std::int64_t term : all_terms_of(lot)) {
+        by_id.bind(1, term).run();
+        by_end.bind(1, term).run();
+    }
+}
+
 }  // namespace
 
 bool ArchiveIndex::exists_in(Database& database) {
@@ -28,45 +43,40 @@ bool ArchiveIndex::exists_in(Database& database) {
 
 void ArchiveIndex::create_in(Database& database) {
     database.execute(R"(
-        CREATE TABLE archive_terms(
-            term INTEGER NOT NULL,
-            number INTEGER NOT NULL,
-            id INTEGER NOT NULL,
-            end_us INTEGER NOT NULL,
-            PRIMARY KEY(term, number, id)
+        CREATE TABLE archive_terms(term INTEGER, id INTEGER, PRIMARY KEY(term, id)) WITHOUT ROWID;
+        CREATE TABLE archive_ends(
+            term INTEGER, end_us INTEGER, id INTEGER, PRIMARY KEY(term, end_us, id)
         ) WITHOUT ROWID;
-        CREATE INDEX archive_terms_by_end ON archive_terms(term, end_us, id);
     )");
 }
 
 void ArchiveIndex::add(const Auction& lot) {
-    Statement insert(database_, "REPLACE INTO archive_terms VALUES(?1, ?2, ?3, ?4)");
-    insert.bind(2, lot.number).bind(3, lot.id).bind(4, end_us_of(lot));
-    for (const Term term : all_terms_of(lot)) insert.bind(1, term).run();
+    run_for_terms(database_, lot, "INSERT OR IGNORE INTO archive_terms VALUES(?1, ?2)",
+                  "INSERT OR IGNORE INTO archive_ends VALUES(?1, ?3, ?2)");
 }
 
 void ArchiveIndex::remove(const Auction& lot) {
-    Statement erase(database_, "DELETE FROM archive_terms WHERE term = ?1 AND number = ?2");
-    erase.bind(2, lot.number);
-    for (const Term term : all_terms_of(lot)) erase.bind(1, term).run();
+    run_for_terms(database_, lot, "DELETE FROM archive_terms WHERE term = ?1 AND id = ?2",
+                  "DELETE FROM archive_ends WHERE term = ?1 AND end_us = ?3 AND id = ?2");
 }
 
 void ArchiveIndex::search(const LotSearch& search, const VisitPlace& visit) {
-    constexpr int first_other_term = 6;
-    const std::string key = search.order == ListOrder::creation ? "number" : "end_us";
-    std::string sql = "SELECT " + key + ", id FROM archive_terms AS lot WHERE term = ?1 AND (" +
-                      key + ", id) > (?2, ?3) AND (" + key + ", id) < (?4, ?5)";
-    for (std::size_t i = 1; i < search.terms.size(); ++i) {
-        sql += " AND EXISTS(SELECT 1 FROM archive_terms WHERE term = ? AND number = lot.number)";
+    const bool is_by_end = search.order != ListOrder::creation;
+    std::string sql =
+        is_by_end ? "SELECT end_us, id FROM archive_ends AS lot"
+                    " WHERE term = ?1 AND (end_us, id) > (?2, ?3) AND (end_us, id) < (?4, ?5)"
+                  : "SELECT 0, id FROM archive_terms AS lot WHERE term = ?1 AND id > ?3";
+    for (const Term term : search.terms | std::views::drop(1)) {
+        sql += " AND EXISTS(SELECT 1 FROM archive_terms WHERE term = " + std::to_string(term) +
+               " AND id = lot.id)";
     }
-    sql += search.order == ListOrder::latest_end ? " ORDER BY 1 DESC, 2 DESC" : " ORDER BY 1, 2";
+    sql += search.order == ListOrder::latest_end ? " ORDER BY end_us DESC, id DESC"
+           : is_by_end                           ? " ORDER BY end_us, id"
+                                                 : " ORDER BY id";
     Statement rows(database_, sql);
-    rows.bind(1, search.terms.empty() ? term_of(Fact::over) : search.terms.front());
-    rows.bind(2, search.lower_bound().key).bind(3, search.lower_bound().id);
-    rows.bind(4, search.upper_bound().key).bind(5, search.upper_bound().id);
-    for (std::size_t i = 1; i < search.terms.size(); ++i) {
-        rows.bind(first_other_term + static_cast<int>(i) - 1, search.terms[i]);
-    }
+    rows.bind(1, std::int64_t{search.terms.empty() ? term_of(Fact::over) : search.terms.front()});
+    rows.bind(2, search.lower_bound().end_us).bind(3, search.lower_bound().id);
+    if (is_by_end) rows.bind(4, search.upper_bound().end_us).bind(5, search.upper_bound().id);
     while (rows.step()) {
         if (!visit({rows.column_int(0), static_cast<AuctionId>(rows.column_int(1))})) return;
     }

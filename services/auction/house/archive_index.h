@@ -5,7 +5,7 @@
 
 namespace gavel::auction {
 
-// The archived lots by their terms (lot_terms.h), in a table beside those of the Archive. One
+// The archived lots by their terms (lot_terms.h), in two tables beside those of the Archive. One
 // thread at a time; all functions throw StorageError. Borrows the database.
 class ArchiveIndex {
   public:

@@ -27,13 +27,13 @@ bool LotIndex::update(const AuctionBook& book) {
 
 // Both lists of bids only grow.
 bool LotIndex::read(const Auction& auction, std::size_t& budget) {
-    const LotPlace by_number{static_cast<std::int64_t>(auction.number), auction.id};
+    const LotPlace by_id{0, auction.id};
     const LotPlace by_end{end_us_of(auction), auction.id};
-    Lot& lot = lots_.try_emplace(auction.id, by_number, by_end).first->second;
+    Lot& lot = lots_.try_emplace(auction.id, by_id, by_end).first->second;
     const auto add_bidder = [&](std::string_view name) {
         --budget;
         const Term term = term_of(Fact::bidder, name);
-        if (!by_number_.emplace(term, lot.by_number).second) return;
+        if (!by_id_.emplace(term, lot.by_id).second) return;
         by_end_.emplace(term, lot.by_end);
         lot.bidders.push_back(term);
     };
@@ -61,7 +61,7 @@ bool LotIndex::read(const Auction& auction, std::size_t& budget) {
 
 void LotIndex::insert(const Lot& lot, const std::vector<Term>& terms) {
     for (const Term term : terms) {
-        by_number_.emplace(term, lot.by_number);
+        by_id_.emplace(term, lot.by_id);
         by_end_.emplace(term, lot.by_end);
     }
 }
@@ -69,7 +69,7 @@ void LotIndex::insert(const Lot& lot, const std::vector<Term>& terms) {
 void LotIndex::erase(const Lot& lot) {
     for (const auto* const terms : {&lot.terms, &lot.bidders}) {
         for (const Term term : *terms) {
-            by_number_.erase({term, lot.by_number});
+            by_id_.erase({term, lot.by_id});
             by_end_.erase({term, lot.by_end});
         }
     }
@@ -77,7 +77,7 @@ void LotIndex::erase(const Lot& lot) {
 
 void LotIndex::search(const LotSearch& search, const VisitPlace& visit) const {
     if (search.lower_bound() >= search.upper_bound()) return;
-    const Postings& postings = search.order == ListOrder::creation ? by_number_ : by_end_;
+    const Postings& postings = search.order == ListOrder::creation ? by_id_ : by_end_;
     const Term first = search.terms.empty() ? term_of(Fact::any) : search.terms.front();
     const std::ranges::subrange found(postings.upper_bound({first, search.lower_bound()}),
                                       postings.lower_bound({first, search.upper_bound()}));

@@ -31,7 +31,7 @@ class LotIndex {
 
   private:
     struct Lot {
-        LotPlace by_number;
+        LotPlace by_id;
         LotPlace by_end;
         std::vector<Term> terms = {};
         std::vector<Term> bidders = {};
@@ -47,7 +47,7 @@ class LotIndex {
 
     std::unordered_map<AuctionId, Lot> lots_;
     std::unordered_set<AuctionId> changed_;
-    Postings by_number_;
+    Postings by_id_;
     Postings by_end_;
 };
 

@@ -11,7 +11,7 @@
 namespace gavel::auction {
 namespace {
 
-constexpr std::int64_t last_key = std::numeric_limits<std::int64_t>::max();
+constexpr std::int64_t latest_us = std::numeric_limits<std::int64_t>::max();
 
 }  // namespace
 
@@ -19,7 +19,8 @@ Term term_of(Fact fact, std::string_view value) {
     std::string text(1, static_cast<char>(fact));
     const bool is_name = fact == Fact::seller || fact == Fact::bidder;
     text += is_name ? comparable_name(value) : value;
-    return static_cast<Term>(fnv1a(text));
+    const std::uint64_t hash = fnv1a(text);
+    return static_cast<Term>(hash ^ (hash >> 32));
 }
 
 std::vector<Term> terms_without_bids(const Auction& lot) {
@@ -45,17 +46,18 @@ std::vector<Term> terms_without_bids(const Auction& lot) {
 std::int64_t end_us_of(const Auction& lot) {
     const std::int64_t closed_us = lot.settlement ? lot.settlement->ended_us : lot.journal.last_us;
     if (public_status(lot.status) == AuctionStatus::closed && closed_us > 0) return closed_us;
-    if (lot.closing_time_us == 0 && !is_over(lot.status)) return last_key - 1;
+    if (lot.closing_time_us == 0 && !is_over(lot.status)) return latest_us - 1;
     return lot.in_log_time(lot.closing_time_us);
 }
 
 LotPlace LotSearch::lower_bound() const {
-    const LotPlace first{order == ListOrder::creation ? 0 : ends_after_us, last_key};
+    const LotPlace first =
+        order == ListOrder::creation ? LotPlace() : LotPlace{ends_after_us + 1, 0};
     return after && order != ListOrder::latest_end ? std::max(first, *after) : first;
 }
 
 LotPlace LotSearch::upper_bound() const {
-    return after && order == ListOrder::latest_end ? *after : LotPlace{last_key, 0};
+    return after && order == ListOrder::latest_end ? *after : LotPlace{latest_us, 0};
 }
 
 }  // namespace gavel::auction

@@ -28,7 +28,7 @@ enum class Fact : char {
     bidder = 'b',  // also of a sealed bid, and the winner
 };
 
-using Term = std::int64_t;
+using Term = std::int32_t;
 Term term_of(Fact fact, std::string_view value = {});
 
 // All terms of the lot, except Fact::any and those of its bids.
@@ -39,8 +39,8 @@ std::int64_t end_us_of(const Auction& lot);
 
 // The place of a lot in a list.
 struct LotPlace {
-    std::int64_t key = 0;  // its number, or its end_us_of()
-    AuctionId id = 0;
+    std::int64_t end_us = 0;  // see end_us_of(); 0 in the order of creation
+    AuctionId id = 0;         // in the order of the requests that created the lots
     auto operator<=>(const LotPlace&) const = default;
 };
 

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { after } from 'node:test';
 
-import { expectCount, expectText } from '../harness/expect.mjs';
+import { expectText } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { GavelProcess } from '../servers/gavel_process.mjs';
 
@@ -54,13 +54,12 @@ scenario('the site bids and follows the price, and the dashboard only watches', 
   assert.equal(await bid(tokenFor('zoë'), 50), 'zoë');
   assert.equal(await bid(tokenFor('bob'), 40), 'zoë');
   assert.equal(await bid(tokenFor('bob'), 30), 'too_low');
-  assert.equal(await bid(tokenFor('bob', -1), 60), 'unauthorized');
+  assert.equal(await bid(tokenFor('bob', -1), 60), 'no_credential');
   await expectText(shop.locator('output'), '41 zoë');
   await shop.close();
 
   await page.goto(`${gavel.dashboardUrl}#/auctions/${id}`);
   await page.getByRole('heading', { name: 'Desk lamp' }).waitFor();
-  await page.getByText('$41').first().waitFor();
-  await expectCount(page.locator('input[name="bidder"]:visible'), 0);
-  await page.screenshot({ path: '/tmp/tokens.png' });
+  await page.getByText('by zoë').waitFor();
+  await page.getByText('Sign in to bid').locator('visible=true').waitFor();
 });

@@ -51,14 +51,16 @@ class TokensTest(SystemTest):
 class EveryOperation(TokensTest):
     # They need no token, and change nothing that belongs to a user.
     FOR_ANYBODY = {"/api/sign_in", "/api/sign_in/check", "/api/sign_out", "/api/setup/phone",
-                   "/api/sign_in/provider/callback", "/api/stripe/webhook", "/api/unsubscribe/{key}",
+                   "/api/sign_in/provider/callback", "/api/stripe/webhook",
+                   "/api/unsubscribe/{key}",
                    "/auction.AuctionGateway/GetHistory"}
     # The holder of any token may do this.
     FOR_ANY_TOKEN = {"/api/images"}
 
     def setUp(self):
         self.gavel = gavel = self.keyed()
-        self.lot = gavel.create(headers=SAM, reference="sams-secret", reserve=777, buy_now_price=900,
+        self.lot = gavel.create(headers=SAM, reference="sams-secret", reserve=777,
+                                buy_now_price=900,
                                 buy_now_policy="always", **self.RULES)["id"]
         self.assert_answer(gavel.call("POST", f"/api/auctions/{self.lot}/bid",
                                       {"max_amount": 88}, ANN), 200)
@@ -107,7 +109,8 @@ class EveryOperation(TokensTest):
                     elif not headers:
                         self.assertEqual(answer.status, 401, answer)
                     else:  # the auction service checks the fields of the staff's requests first
-                        self.assertIn(answer.status, (403,) if is_for_names else (400, 401, 403, 404),
+                        self.assertIn(answer.status,
+                                      (403,) if is_for_names else (400, 401, 403, 404),
                                       answer)
         self.assertEqual(self.gavel.log_index(), before)
 
@@ -118,7 +121,8 @@ class EveryOperation(TokensTest):
             for headers in (None, MALLORY):
                 with self.subTest(path, has_token=bool(headers)):
                     answer = self.gavel.call("GET", self.target_of(path), None, headers)
-                    self.assertNotRegex(answer.body, rb'sams-secret|"reserve": ?777|secret_bids":\[')
+                    self.assertNotRegex(answer.body,
+                                        rb'sams-secret|"reserve": ?777|secret_bids":\[')
                     is_public = operation["x-route"].get("callers", "anybody") == "anybody"
                     if not is_public and path != "/api/settlement/me":
                         self.assertIn(answer.status, (400, 401, 403, 404) if headers else (401,))
@@ -162,7 +166,8 @@ class Notices(TokensTest):
         for one in streams:
             one.wait(lambda events: any(event.type == "auction" and event.json["status"] == "CLOSED"
                                         for event in events), 10, "the end")
-        self.assertEqual([[event.json["kind"] for event in one.of_type("notice")] for one in streams],
+        self.assertEqual([[event.json["kind"] for event in one.of_type("notice")]
+                          for one in streams],
                          [["outbid", "lost"], [], [], []])
         for headers, kinds in ((ANN, ["lost"]), (BOB, ["won"]), (bearer(ADMIN), ["won", "lost"])):
             notices = gavel.call("GET", "/api/notifications?kinds=won,lost", None, headers)
@@ -202,7 +207,8 @@ class Internet(TokensTest):
 
 class BidderTokens(TokensTest):
     def check_rights(self, gavel, service, prefix="/api/auctions"):
-        ruled, sealed, own = ("/" + gavel.create(headers=headers, **rules)["id"] for headers, rules in (
+        ruled, sealed, own = ("/" + gavel.create(headers=headers, **rules)["id"] for headers,
+                              rules in (
             (SAM, self.RULES), (SAM, {"format": "vickrey"}), (ANN, {})))
         for method, path, body, with_anns in (
                 ("POST", ruled + "/bid", {"bidder": "ann", "max_amount": 90}, 200),
@@ -248,7 +254,8 @@ class BidderTokens(TokensTest):
             forged = {"Gavel-Caller": "name:" + b"ann".hex()}
             for amount, headers in ((900, None), (900, MALLORY), (900, forged), (60 + number, ANN)):
                 write(gavel, port, "bid", lot, {"bidder": "ann", "amount": amount}, headers)
-        bids = gavel.call("GET", f"/api/auctions/{lot}?min_index={gavel.log_index()}").json["auction"]["bids"]
+        answer = gavel.call("GET", f"/api/auctions/{lot}?min_index={gavel.log_index()}")
+        bids = answer.json["auction"]["bids"]
         self.assertEqual([bid["amount"] for bid in bids], list(range(60, 60 + len(ports))))
 
     def test_the_token_names_the_seller_and_the_bidder_and_case_matters(self):
@@ -309,7 +316,8 @@ class BidderTokens(TokensTest):
         for token, reason in (*((one, "token is wrong") for one in wrong),
                               (token_of("ann", -1), "has expired"),
                               (token_of("ann", int(time.time()) * 999), "in whole Unix seconds"),
-                              (token_of("ann "), "blanks only"), (token_of("a\u200bnn"), "invisible"),
+                              (token_of("ann "), "blanks only"),
+                              (token_of("a\u200bnn"), "invisible"),
                               (token_of("#1"), "reserved for accounts")):
             answer = gavel.call("POST", bid, {"bidder": "ann", "max_amount": 90}, bearer(token))
             self.assertEqual(answer.status, 401)

@@ -64,7 +64,8 @@ class RandomLots(FiltersTest):
     def add_lots(self, random, count: int) -> None:
         for _ in range(count):
             self.open.append(self.gavel.create(
-                headers=OPERATOR, seller=random.choice(SELLERS), reference=random.choice(REFERENCES),
+                headers=OPERATOR, seller=random.choice(SELLERS),
+                reference=random.choice(REFERENCES),
                 reserve=random.choice((None, 55)),
                 duration_seconds=random.choice((0, random.randrange(10**7, 2 * 10**7))))["id"])
             for bidder in random.sample(BIDDERS, random.randrange(3)):
@@ -114,7 +115,8 @@ class RandomLots(FiltersTest):
         # The archive of an earlier release has no index.
         self.gavel.stop()
         with closing(sqlite3.connect(self.gavel.data_dir / "auction.db.events")) as events:
-            events.executescript("DROP TABLE archive_terms; PRAGMA user_version = 3")
+            events.executescript("DROP TABLE archive_terms; DROP TABLE archive_ends;"
+                                 "PRAGMA user_version = 3")
         self.gavel.start()
         self.check_queries(random)
 
@@ -131,7 +133,8 @@ class Secrets(FiltersTest):
             self.post(lot, "bid", {"amount": 60}, ann.headers)
         self.assertEqual(self.ids(ann.headers, bidder=ann.name), lots)
         for headers in (None, bob.headers, OPERATOR):
-            page = self.gavel.call("GET", f"/api/auctions?limit=1&bidder=%23{ann.number}", None, headers)
+            page = self.gavel.call("GET", f"/api/auctions?limit=1&bidder=%23{ann.number}", None,
+                                   headers)
             self.assert_answer(page, 200, {"auctions": []})
         self.post(lots[0], "close")
         self.assertEqual(self.ids(bidder=ann.name), lots[:1])
@@ -142,14 +145,16 @@ class Secrets(FiltersTest):
         self.post(lot, "bid", {"amount": 60}, old.headers)
         self.assert_answer(self.gavel.call("POST", f"/api/accounts/{old.number}/merge",
                                            {"into": new.number}, OPERATOR), 200)
-        self.assertEqual([self.ids(headers, bidder=new.name) for headers in (new.headers, OPERATOR, None)],
+        self.assertEqual([self.ids(headers, bidder=new.name)
+                          for headers in (new.headers, OPERATOR, None)],
                          [[lot], [lot], []])
 
     def test_only_the_seller_and_operators_read_a_reference(self):
         gavel = self.gavel
         seller, rival = people(gavel, 2, "seller")
         [clerk] = people(gavel, 1, "clerk")
-        stream = self.enterContext(StreamReader(gavel.ports["gateway"], "/api/updates/stream?notices=1"))
+        stream = self.enterContext(StreamReader(gavel.ports["gateway"],
+                                                "/api/updates/stream?notices=1"))
         stream.snapshot()
         lot = gavel.create(headers=seller.headers, reference="a-secret")
         path = f"/api/auctions/{lot['id']}"
@@ -160,21 +165,28 @@ class Secrets(FiltersTest):
         lists = [path, "/api/auctions", "/api/auctions?bidder=ann", "/api/auctions?q=laptop"]
         for target in lists:
             readers = (seller.headers, OPERATOR, rival.headers, clerk.headers, None)
-            self.assertEqual(["a-secret" in gavel.call("GET", target, None, one).text for one in readers],
+            self.assertEqual(["a-secret" in gavel.call("GET", target, None, one).text
+                              for one in readers],
                              [True, True, False, False, False], target)
-        self.assertIn("private", gavel.call("GET", path, None, seller.headers).headers["cache-control"])
-        for target, service in ((path + "/proof", "gateway"), ("/api/history?shape=full", "gateway"),
-                                ("/api/notifications?kinds=won", "gateway"), ("/api/updates", "gateway"),
+        self.assertIn("private",
+                      gavel.call("GET", path, None, seller.headers).headers["cache-control"])
+        for target, service in ((path + "/proof", "gateway"),
+                                ("/api/history?shape=full", "gateway"),
+                                ("/api/notifications?kinds=won", "gateway"),
+                                ("/api/updates", "gateway"),
                                 ("/feed", "auction_service"), ("/auctions", "auction_service")):
             answer = gavel.call("GET", target, service=service)
             self.assertIn("ann", answer.text, target)
             self.assertNotIn("a-secret", answer.text, target)
         stream.wait(lambda events: any(event.type == "notice" for event in events), 10, "the end")
-        self.assertNotIn("a-secret", str([event.json for event in stream.of_type("auction", "notice")]))
-        self.assertEqual([self.ids(one, reference="a-secret") for one in (seller.headers, OPERATOR, rival.headers)],
+        self.assertNotIn("a-secret",
+                         str([event.json for event in stream.of_type("auction", "notice")]))
+        self.assertEqual([self.ids(one, reference="a-secret")
+                          for one in (seller.headers, OPERATOR, rival.headers)],
                          [[lot["id"]], [lot["id"]], []])
         self.assert_answer(gavel.call("GET", "/api/auctions?reference=a-secret"), 401)
-        self.assert_answer(gavel.call("GET", f"/api/auctions?reference=a-secret&seller=%23{seller.number}",
+        self.assert_answer(gavel.call("GET",
+                                      f"/api/auctions?reference=a-secret&seller=%23{seller.number}",
                                       None, rival.headers), 403)
 
     def test_a_relisted_lot_keeps_its_reference(self):

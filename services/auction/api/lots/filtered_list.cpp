@@ -53,8 +53,9 @@ class LotFilter {
     }
 
     // Together they find each lot that fits. The terms that fewest lots have come first.
-    std::vector<LotSearch> searches(std::optional<LotPlace> after) const {
-        std::vector<LotSearch> all{{.terms = {}, .order = query_.order, .after = after}};
+    std::vector<LotSearch> searches() const {
+        std::vector<LotSearch> all{{.terms = {}, .order = query_.order}};
+        if (query_.after) all[0].after = LotPlace{query_.after_end_us, *query_.after};
         const auto add = [&all](Fact fact, const std::vector<std::string>& alternatives) {
             if (alternatives.empty()) return;
             for (const LotSearch& search : std::exchange(all, {})) {
@@ -163,9 +164,7 @@ void add_if_found(FirstLots& first, const LeftAuction& left, const LotSearch& se
                   const LotFilter& filter) {
     if (!left.is_auction()) return;
     Auction lot = read_auction(left.state);
-    const bool by_number = search.order == ListOrder::creation;
-    const LotPlace place{by_number ? static_cast<std::int64_t>(lot.number) : end_us_of(lot),
-                         lot.id};
+    const LotPlace place{search.order == ListOrder::creation ? 0 : end_us_of(lot), lot.id};
     if (place > search.lower_bound() && place < search.upper_bound() && filter.fits(lot)) {
         first.add(place, std::move(lot));
     }
@@ -192,19 +191,12 @@ Task<> add_from_archive(std::shared_ptr<FirstLots> first, AuctionHouse* house,
     for (const LeftAuction& left : unstored) add_if_found(*first, left, searches.front(), filter);
 }
 
-Task<std::optional<LotPlace>> place_after(AuctionHouse* house, AuctionListQuery query) {
-    if (!query.after) co_return std::nullopt;
-    if (query.order != ListOrder::creation) co_return LotPlace{query.after_end_us, *query.after};
-    const Auction* const last = co_await last_listed(house, query.after);
-    co_return LotPlace{static_cast<std::int64_t>(last->number), last->id};
-}
-
 Response page_of(FirstLots& first, AuctionHouse& house, const AuctionListQuery& query,
                  ListReader reader) {
     AuctionPage page(house.live(), query, query.limit, std::move(reader));
     for (auto& [place, archived] : first.all()) {
         std::string after = std::to_string(place.id);
-        if (query.order != ListOrder::creation) after.insert(0, std::to_string(place.key) + '-');
+        if (query.order != ListOrder::creation) after.insert(0, std::to_string(place.end_us) + '-');
         const bool is_added = archived
                                   ? page.add_archived(*std::move(archived), std::move(after))
                                   : page.add(*house.live().book().find(place.id), std::move(after));
@@ -221,8 +213,7 @@ Task<Response> filtered_list_response(AuctionHouse* house, AuctionListQuery quer
         throw HTTPError(404, no_sale_message);
     }
     const LotFilter filter(query, reader, house->live().book());
-    const std::optional<LotPlace> after = co_await place_after(house, query);
-    const std::vector<LotSearch> searches = filter.searches(after);
+    const std::vector<LotSearch> searches = filter.searches();
     // A lot that moves between the book and the archive during the search would be missed.
     constexpr int attempts = 5;
     for (int attempt = 0; attempt < attempts; ++attempt) {
