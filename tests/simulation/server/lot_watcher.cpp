@@ -92,7 +92,9 @@ std::map<std::string, std::string> LotWatcher::states_at_gateway() const {
     for (const auto& [id, seen] : lots_) {
         const auto answer = world_.ask(gateway_, "/api/auctions/" + id + "?bids=0");
         if (!answer || answer->status != 200) continue;
-        states[id] = json_text(parse_json(answer->body).at("auction"));
+        nlohmann::json lot = parse_json(answer->body).at("auction");
+        lot.erase("reference");  // the house can read it, but no stream may have it
+        states[id] = json_text(lot);
     }
     return states;
 }
