@@ -18,11 +18,10 @@ from pathlib import Path
 from typing import Iterator
 
 import servers
-from bench import Bench, Result, median, table
+from bench import TOOL_LIMIT_S, Bench, Result, median, table
 from ended_auctions import Catalogue, Connection
 from growing_sales import CLOCK
-from http_exchange import ExchangeError
-from servers import Server, ServerError, wait_for
+from servers import Server, ServerError
 
 TOKEN = "the token of the site's backend"
 SIZES = (1_000, 100_000)
@@ -33,18 +32,6 @@ LOTS_IN_TURN = 50  # on one connection
 READS = 50
 
 
-def post(connection: Connection, path: str, body: dict) -> dict:
-    """The server refuses writes for a moment while it archives a whole house at once."""
-    for _ in range(100):
-        try:
-            return connection.post(path, body)
-        except ExchangeError as error:
-            if error.kind != "status 503":
-                raise
-            time.sleep(0.5)
-    raise ServerError("the server stays overloaded")
-
-
 def add_batch(url: str, total: int, are_closed: bool, batch: range) -> None:
     catalogue, connection = Catalogue(batch.start), Connection(url, TOKEN)
     step = max(total // OWN_LOTS, 3)
@@ -53,14 +40,14 @@ def add_batch(url: str, total: int, are_closed: bool, batch: range) -> None:
         lot = catalogue.auction()
         lot.update(seller=seller, reference=f"listing {number}", currency="EUR",
                    duration_seconds=10**6)
-        path = "/api/auctions/" + post(connection, "/api/auctions", lot)["auction"]["id"]
+        path = "/api/auctions/" + connection.post("/api/auctions", lot)["auction"]["id"]
         bids = list(catalogue.bids(lot["starting_bid"], 4))
         if number % step == 1:
             bids[0]["bidder"] = "ann"
         if number % step != 2:
-            post(connection, path + "/bids/bulk", {"bids": bids})
+            connection.post(path + "/bids/bulk", {"bids": bids})
         if are_closed or number % 2 == 0:
-            post(connection, path + "/close", {})
+            connection.post(path + "/close", {})
     connection.close()
 
 
@@ -76,6 +63,17 @@ def archived_lots(folder: Path) -> int:
         return events.execute("SELECT count(*) FROM archive WHERE number > 0").fetchone()[0]
 
 
+def archive(server: Server, count: int) -> None:
+    """Each log entry archives a part of the old lots."""
+    deadline = time.monotonic() + TOOL_LIMIT_S
+    with contextlib.closing(Connection(server.url, TOKEN)) as connection:
+        while archived_lots(server.folder) < count:
+            if time.monotonic() > deadline:
+                raise ServerError("the old lots are not archived")
+            connection.post("/api/auctions/extend", {"seconds": 1})
+            time.sleep(0.05)
+
+
 @contextlib.contextmanager
 def house_of(bench: Bench, total: int) -> Iterator[Server]:
     settings, old = {"ADMIN_TOKEN": TOKEN}, total * 9 // 10
@@ -85,8 +83,8 @@ def house_of(bench: Bench, total: int) -> Iterator[Server]:
             add_lots(server.url, range(old), total, are_closed=True)
         settings |= runpy.run_path(str(CLOCK))["clock_at"](time.time() + 9 * 86_400)
         with servers.gavel(bench.program, folder, settings=settings) as server:
+            archive(server, old)
             add_lots(server.url, range(old, total), total, are_closed=False)
-            wait_for(lambda: archived_lots(folder) == old, "the old lots are archived")
             yield server
 
 

@@ -81,6 +81,12 @@ EventBatch block_in(const Statement& row) {
                          " has another key");
 }
 
+// The index of many lots changes pages all over the file. With the usual cache, SQLite would write
+// each of them many times within one transaction.
+void use_large_cache(Database& database, bool is_large) {
+    database.execute(is_large ? "PRAGMA cache_size=-65536" : "PRAGMA cache_size=-2000");  // KiB
+}
+
 constexpr const char* blocks_after_sql =
     "SELECT last_idx, entries FROM blocks WHERE last_idx > ? ORDER BY last_idx";
 
@@ -193,7 +199,9 @@ void EventStore::open() {
     const bool has_archive = ArchiveIndex::exists_in(*database_);
     archive_.emplace(*database_);
     check_keys(*database_);
+    use_large_cache(*database_, true);
     archive_->add_index();
+    use_large_cache(*database_, false);
     if (!has_archive) sync();  // after a power loss there may be no room to create its tables again
     reached_index_ = reached;
     const std::lock_guard lock(reader_mutex_);
@@ -238,6 +246,9 @@ void EventStore::append(const EventBatches& batches, std::uint64_t reached_index
 }
 
 void EventStore::write(const EventBatches& batches, std::uint64_t reached_index) {
+    const bool archives =
+        std::ranges::any_of(batches, [](const auto& batch) { return !batch->archive().empty(); });
+    if (archives) use_large_cache(*database_, true);
     Transaction transaction(*database_);
     EventBatch block = last_block_ ? *std::exchange(last_block_, std::nullopt) : read_last_block();
     std::uint64_t stored_index = block.last_index();
@@ -264,6 +275,7 @@ void EventStore::write(const EventBatches& batches, std::uint64_t reached_index)
     const std::string value = reached_text(reached_index);
     reached.bind_text(1, value).run();
     transaction.commit();
+    if (archives) use_large_cache(*database_, false);
     if (block.size_bytes() >= growing_block_bytes) block.clear();
     last_block_ = std::move(block);
     reached_index_ = reached_index;
