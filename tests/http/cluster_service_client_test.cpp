@@ -364,9 +364,9 @@ TEST_CASE("the pause between tries grows from 20 to 200 ms, and is random") {
     for (const auto pause_us : pauses_us) {
         CHECK(pause_us >= longest_us / 2);
         CHECK(pause_us <= longest_us + 1'000);
-        longest_us = std::min<std::int64_t>(longest_us * 2, 200'000);
+        longest_us = std::min<std::int64_t>(longest_us / 1'000 * 5 / 4 * 1'000, 200'000);
     }
-    CHECK(pauses_us[10] != pauses_us[11]);
+    CHECK(pauses_us[15] != pauses_us[16]);
 }
 
 TEST_CASE(

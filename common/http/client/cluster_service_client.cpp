@@ -275,7 +275,8 @@ void ClusterServiceClient::learn(const Call& call, const Response& response) {
 }
 
 std::int64_t ClusterServiceClient::next_pause_us(Call& call) {
-    call.pause_ms = std::clamp(call.pause_ms * 2, first_pause_ms, max_pause_ms);
+    // It grows slowly, because an early election takes only about 50 ms.
+    call.pause_ms = std::clamp(call.pause_ms * 5 / 4, first_pause_ms, max_pause_ms);
     // Random, so that requests that failed together are not repeated together.
     const auto half_us = call.pause_ms * 500;
     return half_us + static_cast<std::int64_t>(random_() % static_cast<std::uint64_t>(half_us));
