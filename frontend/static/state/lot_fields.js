@@ -1,9 +1,10 @@
 // The fields of a lot, in the order of an exported catalogue. frontend/types/lot_fields.d.ts
-// explains the properties.
+// explains the properties. The `reference` belongs to a site's program, so the page neither shows
+// nor copies it.
 
 import { bytesOf } from '../format/text.js';
 
-/** @satisfies {Record<keyof Api.NewAuction, LotField>} */
+/** @satisfies {Record<Exclude<keyof Api.NewAuction, 'reference'>, LotField>} */
 export const LOT_FIELDS = /** @type {const} */ ({
   lot_number: { kind: 'cell', length: 32, inBytes: true, ofSale: true },
   name: { kind: 'text', length: 1_000, inBytes: true, searched: true, amend: 'always' },

@@ -48,7 +48,7 @@ test('a search replaces the letters that the server replaces', async () => {
 
 test('the list of fields has those of a new lot, with their lengths', () => {
   const { properties } = schemas.NewAuction;
-  assertSame(Object.keys(LOT_FIELDS), Object.keys(properties));
+  assertSame([...Object.keys(LOT_FIELDS), 'reference'], Object.keys(properties));
   for (const name of [...TEXT_FIELDS, 'lot_number']) {
     const schema = resolved(properties[name]);
     assert.equal(LOT_FIELDS[name].length, schema.maxLength, name);

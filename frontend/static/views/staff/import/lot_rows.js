@@ -29,7 +29,7 @@ import { mayBeHeading, ONLY_TOTAL, WITH_TOTAL } from './rows/other_lines.js';
 
 /**
  * The fields of a create or an edit, with pictures that may still be files.
- * @typedef {Omit<Partial<Api.NewAuction>, keyof Api.AuctionChange>
+ * @typedef {Omit<Partial<Api.NewAuction>, keyof Api.AuctionChange | 'reference'>
  *   & Omit<Api.AuctionChange, 'images' | 'lot_number'> & {lot_number?: string}
  *   & {images?: import('./cells/picture_files.js').Picture[]}} Draft
  */
