@@ -115,6 +115,15 @@ TEST_CASE("a removed lot frees its number and its end, also if it was withdrawn"
     }
 }
 
+TEST_CASE("a removed live lot has a valid proof") {
+    ThreeLots b;
+    b.done(b.made_live(b.second, true));
+    b.done(b.removal(b.second));
+    CHECK(b.at(b.second).is_discarded());
+    CHECK(b.book.sales().live_lots(b.sale_id) == 0);
+    b.check();
+}
+
 TEST_CASE("a lot that the house has sold before the opening cannot be removed") {
     ThreeLots b;
     b.done(close(b.first));

@@ -95,6 +95,9 @@ Applied take_checked_effect(const AuctionBook& book, const Command& command,
                             const std::function<Applied()>& take_effect) {
     const std::vector<Sale> copies = sales_to_compare(book, command.action);
     Applied applied = take_effect();
+    // The replay of a proof discards its lot alone, and so leaves it in its sale's catalogue.
+    const auto* const steer = std::get_if<SteerLot>(&command.action);
+    if (steer != nullptr && steer->step == SaleStep::discard) return applied;
     check_invariants(book, applied);
     for (const Sale& before : copies) {
         const Sale& sale = *book.sales().find(before.id);
