@@ -45,6 +45,10 @@ DELIBERATE = [
         r"(documents\[\]\.)?taxes\[\]\.net: was (1259\.21, is 1259\.22|74\.95, is 74\.96|"
         r"257\.34, is 257\.35|-0\.(79|05|16), is -0\.(78|04|15))$",
         r"documents\[\]\.total: was -1\.03, is -1\.0$")),
+    # A restore makes the notices anew.
+    Deliberate("0.8", "Unsold lots",
+               r"gateway GET /api/notifications\S* json\.notifications\[\]\.recipient: "
+               r"was '', is 'sam'$"),
     Deliberate("0.8", "Backups are on by default",
                r"gateway GET /api/setup json\.backup: was None, is \{.*/scheduled-backup"
                r"('| was made, but no node has the pictures )", oldest="0.5"),

@@ -105,14 +105,15 @@ class SignedReceipts(RaftTest):
         gavel = self.platform(separate=True, environment=TOKENS)
         ann, bob = ({"Authorization": "Bearer " + run_gavel(
             "token", name, environment=TOKENS).stdout.strip()} for name in ("ann", "bob"))
-        lot = gavel.create(proxy=True, increments=1)["id"]
-        self.bid(gavel, lot, {}, bidder="ANN", amount=55)
+        lot = gavel.create(headers=OPERATOR, proxy=True, increments=1)["id"]
+        self.bid(gavel, lot, ann, amount=55)
         opening = self.bid(gavel, lot, ann, bidder="ann", max_amount=70.5)
         path = f"/api/auctions/{lot}/receipt"
         for headers, status in (({}, 401), ({"Authorization": "Bearer 616e6e.1.00"}, 401),
                                 (bob, 404), (OPERATOR, 403)):
             self.assert_answer(gavel.call("GET", path, headers=headers), status)
-            self.assert_answer(gavel.call("GET", path + "?bidder=ann", headers=headers), 400)
+            self.assert_answer(gavel.call("GET", path + "?bidder=ann", headers=headers),
+                               401 if status == 401 else 400)
         receipt = self.receipt(gavel, lot, ann, opening)
         self.close(gavel, lot)
         status, said = self.verify(gavel, lot, receipt)

@@ -166,6 +166,8 @@ class Commands(CheckedTest):
     def test_every_command_works(self) -> None:
         pages = {path: text for path in documents() if (text := commands(path.read_text()))}
         self.assertIn(ROOT / "README.md", pages)
+        self.allow_fault("failed delivery: .* to webhook .* cannot be reached",
+                         "nothing listens on the port of the webhook's receiver")
         del pages[ROOT / "docs/operators/tour.md"]  # test_cluster_script.py runs it on a cluster
         for document, text in pages.items():
             with self.subTest(str(document.relative_to(ROOT))):
