@@ -30,6 +30,10 @@ DELIBERATE = [
                r"gateway (GET /api/sales/ID/invoices/\d+|POST \S+/delivery/parcels) json\.invoice\."
                r"(number: was None, is \d+|needs_issue: was True, is False|"
                r"documents: had 0 elements, has 1)$", oldest="0.4"),
+    # The new payments before this request have settled three such bills.
+    Deliberate("0.8", "Paid bills of a closed sale",
+               r"gateway POST /api/restore/confirm json\.numbers\."
+               r"(last_invoice: was 505, is 508|proposed_next: was 506, is 509)$", oldest="0.7"),
     # The recorded payment is confirmed.
     Deliberate("0.8", "Paid bills of a closed sale",
                r"gateway GET /api/(restore json\.waiting_mails|outbox json\.(mails|waiting)): "
