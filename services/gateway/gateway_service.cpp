@@ -28,9 +28,9 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
       compression_(loop_, *compressor_),
       hub_(host, view_, *compressor_, max_subscribers, &clients.auctions),
       follower_(service(), loop_, clients.auctions, view_),
-      writes_(clients.auctions, clients.bidding, view_,
-              {host.random(), std::move(has_replicas), clients.coordinator, clients.behind_bidding,
-               &loop_}),
+      writes_(
+          loop_, clients.auctions, clients.bidding, view_,
+          {host.random(), std::move(has_replicas), clients.coordinator, clients.behind_bidding}),
       cluster_(loop_, clients.auctions, std::move(nodes), clients.public_peers, clients.encryption),
       status_({host, view_, hub_, services_behind(clients), clients.access == AccessMode::tokens}),
       health_({host, cluster_, status_, clients.auctions, clients.accounts,

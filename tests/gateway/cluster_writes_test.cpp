@@ -73,7 +73,7 @@ class Cluster {
         bidding_ = std::make_unique<bidding::BiddingService>(scheduler_, *bidding_auctions_);
         to_bidding_ = std::make_unique<InProcessServiceClient>(scheduler_, *bidding_);
         writes_ = std::make_unique<WritePath>(
-            *auctions_, *to_bidding_, view_,
+            scheduler_, *auctions_, *to_bidding_, view_,
             WritePath::Options{.gateway_id = 0xfeed, .has_replicas = [] { return true; }});
         create();
         id = parse_json(answers.at(0).body)["auction"]["id"];
@@ -140,15 +140,22 @@ TEST_CASE("a vote gets the time that the refusal of the direct write has left") 
     const AuctionsView view(scheduler);
     testing::FakeServiceClient auctions;
     testing::FakeServiceClient coordinator;
-    WritePath writes(auctions, auctions, view, {.coordinator = &coordinator, .clock = &scheduler});
-    writes.send_body({"PATCH", "/x", "", {}}, "/auctions/1", 1, [](const Response&) {});
+    WritePath writes(scheduler, auctions, auctions, view, {.coordinator = &coordinator});
+    std::vector<int> statuses;
+    writes.send_body({"PATCH", "/x", "", {}}, "/auctions/1", 1,
+                     [&](const Response& answer) { statuses.push_back(answer.status); });
 
-    scheduler.advance_ms(1'600);
+    scheduler.advance_ms(5'600);
     Response refusal = JSONResponse::error(409, "a participant must vote");
     refusal.headers.set(error_header, "needs_transaction");
     auctions.answer(std::move(refusal));
     REQUIRE(coordinator.waiting() == 1);
-    CHECK(coordinator.last().timeout_ms == limits::behind_cluster_timeout_ms - 1'600);
+    scheduler.advance_ms(limits::behind_cluster_timeout_ms - 5'601);
+    CHECK(statuses.empty());
+    scheduler.advance_ms(1);
+    CHECK(statuses == std::vector{504});
+    coordinator.answer(JSONResponse::error(409, "too late"));
+    CHECK(statuses == std::vector{504});
 }
 
 TEST_CASE("a write whose answers get lost takes effect once, and its client gets the result") {

@@ -13,7 +13,7 @@ struct Gated {
     testing::TestHost host{scheduler};
     testing::FakeServiceClient auctions;
     AuctionsView view{scheduler};
-    WritePath writes{auctions, auctions, view, {}};
+    WritePath writes{scheduler, auctions, auctions, view, {}};
     AccountLookup lookup{auctions};
     RouteGate gate{host, lookup, writes, AccessMode::open, "secret"};
 };

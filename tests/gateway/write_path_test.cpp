@@ -35,7 +35,7 @@ struct Writing {
     std::optional<Response> answer;
 
     explicit Writing(const WritePath::Options& options = {})
-        : writes(std::make_unique<WritePath>(auctions, bidding, view, options)) {}
+        : writes(std::make_unique<WritePath>(scheduler, auctions, bidding, view, options)) {}
 
     WritePath::Callback record() {
         return [this](Response response) { answer = std::move(response); };
@@ -101,7 +101,7 @@ std::string bid_transcript(bool skips_bidding, const Headers& headers, int statu
     bidding::BiddingService service(w.scheduler, w.auctions, AccessMode::accounts);
     REQUIRE(bidding::only_passes_on(AccessMode::accounts));
     InProcessServiceClient client(w.scheduler, service);
-    WritePath writes(w.auctions, client, w.view,
+    WritePath writes(w.scheduler, w.auctions, client, w.view,
                      {.has_replicas = [] { return true; },
                       .behind_bidding = skips_bidding ? &w.auctions : nullptr});
     auto request = request_with(headers);

@@ -44,9 +44,10 @@ std::optional<StreamEventId> parse_tag(std::string_view tag) {
 
 }  // namespace
 
-WritePath::WritePath(ServiceClient& auctions, ServiceClient& bidding, const AuctionsView& view,
-                     Options options)
-    : auctions_{&auctions, "auction service"},
+WritePath::WritePath(Scheduler& loop, ServiceClient& auctions, ServiceClient& bidding,
+                     const AuctionsView& view, Options options)
+    : loop_(loop),
+      auctions_{&auctions, "auction service"},
       bidding_{&bidding, "bidding service", limits::behind_cluster_timeout_ms},
       coordinator_{options.coordinator, "coordinator", limits::behind_cluster_timeout_ms, true},
       view_(view),
@@ -142,21 +143,27 @@ void WritePath::send_or_put_to_vote(const JSONRequest& request, std::uint64_t au
         return send(auctions_, request, auction_id, std::move(path), std::move(body),
                     std::move(callback));
     }
-    const auto respond = std::make_shared<Callback>(std::move(callback));
-    const auto now_ms = [clock = options_.clock] { return clock ? clock->now_us() / 1'000 : 0; };
-    const std::int64_t end_ms = now_ms() + coordinator_.cluster_timeout_ms;
-    auto put_to_vote = lifetime_.guard([=, this] {
-        Target coordinator = coordinator_;  // both steps share one time limit
-        coordinator.cluster_timeout_ms = std::max<std::int64_t>(end_ms - now_ms(), 1);
+    const auto pending = std::make_shared<Callback>(std::move(callback));
+    const auto respond = [pending](Response answer) {
+        if (*pending) std::exchange(*pending, nullptr)(std::move(answer));
+    };
+    // Both steps share one time limit, although each client waits for a whole election.
+    const std::int64_t end_us = loop_.now_us() + coordinator_.cluster_timeout_ms * 1'000;
+    auto put_to_vote = lifetime_.guard([=, this](bool& has_begun) {
+        has_begun = true;
+        loop_.call_at(end_us, [respond, name = coordinator_.name] {
+            respond(response_for(ServiceFailure::timed_out, name));
+        });
         const nlohmann::json write{
             {"kind", "write"}, {"method", request.method()}, {"path", path}, {"body", body}};
-        send(coordinator, request, auction_id, "/transactions", json_text(write),
-             std::exchange(*respond, nullptr));
+        send(coordinator_, request, auction_id, "/transactions", json_text(write), respond);
     });
     send(auctions_, request, auction_id, std::move(path), std::move(body),
          [put_to_vote = std::move(put_to_vote), respond](Response answer) mutable {
-             if (answer.headers.find(error_header) == "needs_transaction") put_to_vote();
-             if (*respond) (*respond)(std::move(answer));
+             bool is_put_to_vote = false;
+             if (answer.headers.find(error_header) == "needs_transaction")
+                 put_to_vote(is_put_to_vote);
+             if (!is_put_to_vote) respond(std::move(answer));
          });
 }
 
@@ -185,8 +192,8 @@ void WritePath::transmit(const Target& target, ServiceRequest&& outgoing,
                                    is_bid = target.is_for_bids](Response& answer) {
         if (is_bid && answer.status < 500) {
             bid_failures_.note_decision();
-        } else if (is_bid && options_.clock != nullptr) {
-            bid_failures_.note_failure(options_.clock->now_us());
+        } else if (is_bid) {
+            bid_failures_.note_failure(loop_.now_us());
         }
         const auto index = parse_number<std::uint64_t>(
             answer.headers.find("Gavel-Index").value_or(std::string_view()));

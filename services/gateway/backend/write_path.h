@@ -56,11 +56,10 @@ class WritePath {
         // A client of the auction service, if the bidding service would only pass each bid on; else
         // null. Bids without a trace then go to this client directly.
         ServiceClient* behind_bidding = nullptr;
-        const Scheduler* clock = nullptr;  // null: no time passes, and bid_failures() notes nothing
     };
 
-    WritePath(ServiceClient& auctions, ServiceClient& bidding, const AuctionsView& view,
-              Options options);
+    WritePath(Scheduler& loop, ServiceClient& auctions, ServiceClient& bidding,
+              const AuctionsView& view, Options options);
 
     // `request` is the client's: its headers go along. The callback is called exactly once, even
     // after this object was destroyed.
@@ -121,6 +120,7 @@ class WritePath {
     // Returns the number; 0 if the write has an Idempotency-Key.
     std::uint64_t add_write_number(ServiceRequest& outgoing);
 
+    Scheduler& loop_;
     const Target auctions_;
     const Target bidding_;
     const Target coordinator_;  // without a client if there is none
