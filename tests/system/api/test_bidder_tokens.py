@@ -273,6 +273,44 @@ class BidderTokens(TokensTest):
         me = gavel.call("GET", "/api/me", None, ANN).json
         self.assertEqual((me["access"], me["bidder"]), ("tokens", "ann"))
 
+    def test_names_that_differ_in_case_have_separate_wins_and_offers(self):
+        gavel = self.keyed()
+        other = bearer(token_of("ANN"))
+        lots = [gavel.create(headers=SAM)["id"] for _ in range(3)]
+        for lot, amount, headers in zip(lots, (60, 70, 80), (ANN, other, ANN)):
+            path = f"/api/auctions/{lot}"
+            self.assert_answer(gavel.call("POST", path + "/bid", {"amount": amount}, headers), 200)
+            self.assert_answer(gavel.call("POST", path + "/close", {}, SAM), 200)
+
+        def totals(path, headers):
+            rows = gavel.call("GET", path, None, headers).json["winners"]
+            return sorted((row["bidder"], row["sums"][0]["total"]) for row in rows)
+
+        self.assertEqual(totals("/api/settlement", OPERATOR), [("ANN", 70), ("ann", 140)])
+        self.assertEqual(totals("/api/settlement/me?bidder=ann", ANN), [("ann", 140)])
+        self.assertEqual(totals("/api/settlement/me?bidder=ANN", other), [("ANN", 70)])
+
+        path = f"/api/auctions/{gavel.create(headers=SAM)['id']}"
+        for amount, headers in ((60, ANN), (70, BOB)):
+            self.assert_answer(gavel.call("POST", path + "/bid", {"amount": amount}, headers), 200)
+        self.assert_answer(gavel.call("POST", path + "/close", {}, SAM), 200)
+        self.assert_answer(gavel.call("POST", path + "/offer", {"bidder": "ann"}, OPERATOR), 200)
+        offers = [len(gavel.call("GET", f"/api/settlement/me?bidder={name}", None,
+                                 headers).json["offers"])
+                  for name, headers in (("ann", ANN), ("ANN", other))]
+        self.assertEqual(offers, [1, 0])
+
+    def test_a_refusal_names_the_credential_that_would_work(self):
+        gavel = self.keyed()
+        path = f"/api/auctions/{gavel.create(headers=SAM)['id']}"
+        for read in ("/receipt", "/reserve"):
+            self.assertIn("needs a bidder's token", gavel.call("GET", path + read).text)
+        self.assertIn("needs an account", gavel.call("GET", "/api/settlement").text)
+        of_house = gavel.create(headers=bearer(ADMIN))["id"]
+        refusal = gavel.call("POST", f"/api/auctions/{of_house}/close", {}, SAM)
+        self.assertEqual((refusal.status, refusal.json["error"]),
+                         (403, "only the seller of this lot or an operator can do this"))
+
     def test_users_at_one_address_do_not_share_idempotency_keys(self):
         gavel, key = self.keyed(), {"Idempotency-Key": "listing-1"}
         ids = [gavel.create(headers={**user, **key})["id"] for user in (ANN, SAM, ANN)]

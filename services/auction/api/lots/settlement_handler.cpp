@@ -243,6 +243,7 @@ class SettlementHandler : public SubjectHandler {
         if (const auto bidder = request.query("bidder")) query.bidder = normalize_name(*bidder);
         query.is_public = request.query("public") == "1";
         query.has_debts = request.query("debts") == "1";
+        query.mode = submitter_.mode();
         query.sale_id = read_sale_query(request);
         query.after = request.query_number("after", any_index);
         query.limit = std::max<std::uint64_t>(

@@ -33,6 +33,12 @@ Currency any_currency() {
     return {"", 1};
 }
 
+// The index ignores the case of free names, so the users of two bidder tokens can share a place.
+bool is_wanted_name(const SettlementQuery& query, const std::string& name) {
+    return !query.bidder || account_named(name) != 0 ||
+           is_same_user(name, *query.bidder, query.mode);
+}
+
 // Writes the rows of winners one after the other.
 class Page {
   public:
@@ -44,16 +50,16 @@ class Page {
           sales_(sales),
           now_us_(now_us),
           has_next_offers_(!query.bidder),
-          is_public_(query.is_public) {}
+          is_public_(query.is_public),
+          mode_(query.mode) {}
 
     // `result` is that of the auction now.
     void add(const Auction& auction, const AuctionResult& result) {
         const std::string winner = live_.book().accounts().holder_named(result.winner);
         const Place place = SettlementIndex::place_of(winner, auction.id);
-        if (!row_ || !row_->place.has_same_bidder(place)) {
-            finish_row();
-            row_ = Row{place, winner, "", {}};
-        }
+        if (row_ != nullptr && !row_->place.has_same_bidder(place)) finish_rows();
+        const std::string spelling = mode_ == AccessMode::tokens ? winner : "";
+        row_ = &open_rows_.try_emplace(spelling, Row{place, winner, "", {}}).first->second;
         const bool is_paid = auction.settlement && auction.settlement->paid_us != 0;
         const std::optional<Invoiced> invoiced = invoiced_in_sale(auction);
         if (!result.winner.empty()) {
@@ -66,7 +72,7 @@ class Page {
         add_lot(lot, auction, result.winner.empty() ? nullptr : &result.price, invoiced);
     }
     std::string rows() {
-        finish_row();
+        finish_rows();
         return std::move(rows_);
     }
 
@@ -190,25 +196,29 @@ class Page {
         return next_lot_offer(auction, bidders_to_pass_over(auction, live_.book().accounts()));
     }
 
-    void finish_row() {
-        if (!row_) return;
+    void finish_rows() {
+        for (const auto& [spelling, row] : open_rows_) append_row(row);
+        open_rows_.clear();
+        row_ = nullptr;
+    }
+
+    void append_row(const Row& row) {
         JSONObject members(rows_);
-        if (!row_->bidder.empty()) members.text("bidder", row_->bidder);
-        const AccountNumber account = row_->place.account;
+        if (!row.bidder.empty()) members.text("bidder", row.bidder);
+        const AccountNumber account = row.place.account;
         const std::string paddle = live_.book().accounts().paddle_of(account);
         const bool is_account = account != 0 && live_.book().accounts().find(account) != nullptr;
         if (is_account && !is_public_ && paddle != std::to_string(account)) {
             members.text_or_null("paddle", paddle);
         }
-        members.list("lots").next() += row_->lots;
+        members.list("lots").next() += row.lots;
         JSONList list = members.list("sums");
-        for (const auto& [currency, sums] : row_->sums) {
+        for (const auto& [currency, sums] : row.sums) {
             JSONObject sum = list.object();
             if (!currency.empty()) sum.text("currency", currency);
             append_units(sum.begin("total"), sums.first, any_currency());
             append_units(sum.begin("owed"), sums.second, any_currency());
         }
-        row_.reset();
     }
 
     const LiveBook& live_;
@@ -216,8 +226,10 @@ class Page {
     std::int64_t now_us_;
     bool has_next_offers_;
     bool is_public_;
+    AccessMode mode_;
     std::map<AuctionId, Invoiced> invoiced_;
-    std::optional<Row> row_;
+    std::map<std::string, Row> open_rows_;  // those of one place; several only with bidder tokens
+    Row* row_ = nullptr;                    // of the latest lot
     std::string rows_;
 };
 
@@ -247,8 +259,8 @@ std::vector<Place> runs_of(const SettlementQuery& query, const Place& start,
 }
 
 // Appends the lots that the bidder of this place can accept.
-void append_offers(std::string& offers, const Place& first, const LiveBook& live, Page& page,
-                   std::int64_t now_us) {
+void append_offers(std::string& offers, const Place& first, const SettlementQuery& query,
+                   const LiveBook& live, Page& page, std::int64_t now_us) {
     const auto& offered = live.settlements().offered();
     std::size_t count = 0;
     for (auto at = offered.lower_bound(first);
@@ -259,8 +271,9 @@ void append_offers(std::string& offers, const Place& first, const LiveBook& live
         if (found == nullptr) continue;
         const Auction& auction = *found;
         const LotOffer* const offer = auction.settlement->open_offer(now_us);
-        const bool is_open =
-            offer != nullptr && SettlementIndex::place_of(offer->bidder, auction.id) == *at;
+        const bool is_open = offer != nullptr &&
+                             SettlementIndex::place_of(offer->bidder, auction.id) == *at &&
+                             is_wanted_name(query, offer->bidder);
         const auto invoiced = page.invoiced_in_sale(auction);
         if (!is_open || auction.settlement->is_marked() || (invoiced && invoiced->is_taken())) {
             continue;
@@ -333,7 +346,9 @@ std::string settlement_page(const LiveBook& live, const SalesWithLedgers& sales,
         if (query.sale_id && auction.sale_id() != *query.sale_id) return true;
         if (SettlementIndex::place_of(auction) != place) return true;
         if (count == query.limit) return false;
-        page.add(auction, current_result(auction));
+        // Another user's lot counts too, because the archive was asked for only one page of lots.
+        const AuctionResult result = current_result(auction);
+        if (is_wanted_name(query, result.winner)) page.add(auction, result);
         last_id = auction.id;
         ++count;
         return true;
@@ -358,7 +373,7 @@ std::string settlement_page(const LiveBook& live, const SalesWithLedgers& sales,
         if (query.bidder) {
             std::string offers;
             for (const Place& first : first_places_of(*query.bidder, live.book())) {
-                append_offers(offers, first, live, page, now_us);
+                append_offers(offers, first, query, live, page, now_us);
             }
             members.list("offers").next() += offers;
         }

@@ -11,6 +11,7 @@
 #include "common/runtime/task.h"
 #include "services/auction/book/command.h"
 #include "services/auction/house/auction_house.h"
+#include "services/contract/account.h"
 #include "services/contract/limits.h"
 
 // Requests and answers about lots after the end of their auctions. The functions `read_...` throw
@@ -33,6 +34,7 @@ struct SettlementQuery {
     // Adds "debts": [{"bidder", "sale_id", "sale_name", "currency", "owed"}], the open invoices
     // without lots.
     bool has_debts = false;
+    AccessMode mode = AccessMode::open;  // decides whether case matters in free names
 };
 
 // {"winners": [{"bidder", "lots": […], "sums": [{"currency", "total", "owed"}]}], "next"}. The
