@@ -81,7 +81,8 @@ def row(document: Object, method: str, path: str, operation: Object) -> str:
         raise ValueError("service is required")
     flags = (route.get("takes_foreign_forms", False),
              has_parameter(document, operation, "If-Match"),
-             has_parameter(document, operation, "as_guest"))
+             has_parameter(document, operation, "as_guest"),
+             any("bidder" in way for way in objects_in(operation, "security")))
     return "{" + ", ".join([
         json.dumps(method), json.dumps(path.replace("{", "<").replace("}", ">")),
         callers(document, operation), policy(document, route),

@@ -290,7 +290,7 @@ TEST_CASE("people need accounts if ACCESS says so, or if the dashboard is on the
     }
 }
 
-TEST_CASE("the key of bidder tokens neither widens who is served nor lifts accounts") {
+TEST_CASE("BIDDER_TOKEN_KEY alone does not open a server to the Internet or switch accounts off") {
     const auto with_key = [](const char* access, const char* public_url = "") {
         return read({{"ACCESS", access},
                      {"PUBLIC_URL", public_url},

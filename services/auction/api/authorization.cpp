@@ -287,8 +287,8 @@ class Authorization {
         check(Right::desk, Relation::other);
         check_grant(link->rights.role);
     }
-    // The gateway has checked the caller's right to the request itself. Whoever can bid without an
-    // account can withdraw a bid's key.
+    // The gateway has already checked the rights of an account. A caller without an account may
+    // withdraw a write if she would be allowed to bid.
     void operator()(const NoteRequest&) const {
         if (!caller_.role) check(Right::bid, has_token() ? Relation::proved : Relation::nobody);
     }
@@ -349,7 +349,10 @@ class Authorization {
     void check_owner() const {
         const bool has_rules = auction_ != nullptr && auction_->rule_state != nullptr;
         const std::string owner = has_rules ? auction_->rule_state->rules.seller : "";
-        if (has_token() && owner == sender_.name && !is_in_sale()) return;
+        if (has_token() && !is_in_sale()) {
+            if (owner == sender_.name) return;
+            throw HTTPError(403, "only the seller of this lot or an operator can do this");
+        }
         const bool is_own = caller_.role && accounts_.person(owner).is(caller_.name());
         check(Right::close, owner.empty() && !is_in_sale() ? Relation::nobody
                             : is_own                       ? Relation::self
@@ -540,6 +543,10 @@ CallingAccount find_reader(const Caller& caller, const AccountTable& accounts,
     }
 }
 
+bool is_active_operator(const CallingAccount& caller) {
+    return caller.role == Role::manager && caller.state == AccountState::active;
+}
+
 bool is_active_staff(const CallingAccount& caller) {
     return caller.role && is_staff(*caller.role) && caller.state == AccountState::active;
 }
@@ -578,8 +585,8 @@ bool is_seller_or_operator(const Caller& sender, const CallingAccount& caller, c
                            const AccountTable& accounts) {
     const std::string& seller = lot.rules_or_plain().seller;
     if (!caller.role) return !seller.empty() && seller == sender.name;
-    return caller.state == AccountState::active &&
-           (caller.role == Role::manager || accounts.is_one_person(seller, caller.name()));
+    return is_active_operator(caller) ||
+           (caller.state == AccountState::active && accounts.is_one_person(seller, caller.name()));
 }
 
 std::string reference_for(const Caller& sender, const CallingAccount& caller, const Auction& lot,

@@ -69,6 +69,7 @@ void use_known_spelling(Action& action, const Auction& auction, const LiveBook& 
 
 // The house, too.
 bool is_active_staff(const CallingAccount& caller);
+bool is_active_operator(const CallingAccount& caller);
 // For public reads, in which an expired credential is no error but counts as none.
 CallingAccount find_reader(const Caller& caller, const AccountTable& accounts, std::int64_t now_us);
 

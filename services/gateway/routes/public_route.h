@@ -67,6 +67,8 @@ struct PublicRoute {
     // The operation has the header `If-Match`, and the query parameter `as_guest`.
     bool takes_condition;
     bool takes_as_guest;
+    // The operation's `security` lists bidder tokens.
+    bool takes_bidder_token;
 
     // A write to the auction service is one command, which keeps the client's Idempotency-Key. A
     // RepetitionGuard makes all other writes take effect once.

@@ -96,8 +96,7 @@ void RouteGate::answer(const Served& served, const JSONRequest& request, const R
     const Callers& callers = served.route.callers;
     if (access_ != AccessMode::open && callers.guests != Guests::always &&
         request.caller().is_anonymous()) {
-        const bool takes_token =
-            access_ == AccessMode::tokens && callers.guests == Guests::in_open_mode;
+        const bool takes_token = access_ == AccessMode::tokens && served.route.takes_bidder_token;
         throw takes_token ? token_refusal(request.caller()) : unauthorized(account_needed_message);
     }
     const bool is_guarded = served.needs_guard && RepetitionGuard::has_key(request);

@@ -12,7 +12,7 @@
 
 namespace gavel::auction {
 
-// Who asks for a list of auctions.
+// The caller of `GET /auctions`. It determines which references and sealed bids the list includes.
 struct ListReader {
     Caller sender;
     CallingAccount account;  // see find_reader()

@@ -39,9 +39,7 @@ class LotFilter {
             has_sealed_bids_ = std::ranges::contains(own, *query.bidder);
         }
         if (query.seller) sellers_ = names_of(*query.seller);
-        const bool is_operator =
-            is_active_staff(reader.account) && reader.account.role == Role::manager;
-        if (!query.reference || is_operator) return;
+        if (!query.reference || is_active_operator(reader.account)) return;
         if (own.empty()) {
             throw mode_ == AccessMode::tokens ? token_refusal(reader.sender)
                                               : unauthorized(account_needed_message);
