@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(gavel VERSION 0.7.0 LANGUAGES CXX)
+project(gavel VERSION 0.8.0 LANGUAGES CXX)
 
 include(scripts/cmake/compiler.cmake)
 set(CMAKE_CXX_STANDARD 23)

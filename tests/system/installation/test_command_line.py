@@ -83,7 +83,7 @@ class Options(CommandLineTest):
     def test_the_version_names_the_release_and_the_format(self):
         format_version = self.platform().call("POST", "/clock", {}, CLUSTER, "auction_service")
         self.assertEqual(run_gavel("--version").stdout,
-                         f"gavel 0.7.0 (format {format_version.json['rules_version']})\n")
+                         f"gavel 0.8.0 (format {format_version.json['rules_version']})\n")
 
     def test_wrong_usage_ends_with_status_2_and_names_the_help(self):
         for arguments, help_command in (
