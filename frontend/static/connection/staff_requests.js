@@ -1,12 +1,12 @@
 // The staff's requests about sales, lots and invoices. Each throws a RequestError, whose message
 // explains the refusals that only these requests get.
 
-import { MARKS_A_REQUEST } from '../limits.js';
+import { MARKS_A_REQUEST, SLOW_DOWN_MS, SLOW_DOWN_TIMES } from '../limits.js';
 import { refusalText } from '../texts/refusals.js';
 import { texts } from '../texts/staff_texts.js';
 import { itemsPath } from './items.js';
 import { isRefusal, read, reasonIn, RequestError, reworded } from './requests.js';
-import { auctionPath, salePath, write } from './writes.js';
+import { auctionPath, pause, salePath, write } from './writes.js';
 
 /** @typedef {import('./writes.js').Method} Method */
 /** @typedef {{auction: Api.Auction, tag: string | null}} Tagged with the ETag of that state */
@@ -311,6 +311,24 @@ export async function changePaper(method, path, fields, onRetry, tag = null) {
   } catch (error) {
     if (isOutdated(error)) error.message = texts.checkout.beginAgain;
     throw error;
+  }
+}
+
+/**
+ * Repeats a request after a pause if the server asks for fewer of them.
+ * @template T
+ * @param {() => Promise<T>} request
+ * @returns {Promise<T>}
+ */
+export async function patiently(request) {
+  for (let times = 1; ; times += 1) {
+    try {
+      return await request();
+    } catch (error) {
+      const isTooOften = isRefusal(error, 429);
+      if (!isTooOften || times === SLOW_DOWN_TIMES) throw error;
+    }
+    await pause(SLOW_DOWN_MS);
   }
 }
 

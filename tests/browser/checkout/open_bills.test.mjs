@@ -121,6 +121,27 @@ test('the open bills', async (t) => {
   assert.deepEqual(room.problems, []);
 });
 
+test('bills beyond the rate limit are mailed too, and the dialog shows the progress', async (t) => {
+  const mails = await MailServer.launch();
+  const room = await GalaRoom.open(t, browser(), 'en-GB', { MAIL_URL: mails.url });
+  t.after(() => mails.close());
+  const guests = await room.operator.makeCards(3, null);
+  for (const { number } of guests) {
+    await room.operator.request('PUT', `/api/accounts/${number}/email`,
+      { email: `guest${number}@example.org` });
+    await room.api('POST', `invoices/${number}/lines`, { kind: 'donation', amount: 40 });
+  }
+  const otto = await room.visit('Otto', 'operator', `#/operators/sales/${room.sale.id}/checkout`);
+  await otto.page.route(`**/invoices/${guests[1].number}/issue`, async (route) => {
+    await otto.shows('dialog', '1 of 3…');
+    await route.fulfill({ status: 429, headers: { 'Retry-After': '1' }, json: { error: 'too many' } });
+  }, { times: 1 });
+  await settleOpenBills(otto, 'Mail 3 bills: €120');
+  await expectEqual(
+    () => guests.map(({ number }) => mails.subjects(`guest${number}@example.org`).length), [1, 1, 1]);
+  assert.deepEqual(room.problems, []);
+});
+
 test('the desk is warned while the mails would name no way to pay', async (t) => {
   const mails = await MailServer.launch();
   const room = await GalaRoom.open(t, browser(), 'en-GB', { MAIL_URL: mails.url });

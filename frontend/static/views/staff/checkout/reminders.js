@@ -3,8 +3,9 @@
 import { readList } from '../../../connection/lists.js';
 import { readAccounts } from '../../../connection/reads.js';
 import { isRefusal, RequestError } from '../../../connection/requests.js';
-import { changePaper } from '../../../connection/staff_requests.js';
+import { changePaper, patiently } from '../../../connection/staff_requests.js';
 import { paperPath, salePath, write } from '../../../connection/writes.js';
+import { formatWhole } from '../../../format/locale.js';
 import { REMINDERS_AT_ONCE } from '../../../limits.js';
 import { askAndSend } from '../../../parts/form_dialog.js';
 import { texts } from '../../../texts/staff_texts.js';
@@ -24,7 +25,7 @@ export function getsInvoice(invoice) {
  * with the result in words.
  * @param {string} saleId
  * @param {Api.Invoice[]} seen without their lines
- * @param {OnRetry} onRetry
+ * @param {OnRetry} onRetry also shows the progress
  */
 export async function mailBills(saleId, seen, onRetry) {
   if (seen.length === 0) return '';
@@ -34,12 +35,16 @@ export async function mailBills(saleId, seen, onRetry) {
   const { invoices } = await readList(`${salePath(saleId)}/invoices?lines=0`, ['invoices']);
   const present = new Set(invoices.map(stateOf));
   const bills = seen.filter((bill) => present.has(stateOf(bill)));
-  for (const bill of bills.filter(getsInvoice)) {
-    await changePaper('POST', `${paperPath(saleId, 'invoices', bill.bidder)}/issue`, {}, onRetry);
+  // Each invoice takes a request, so those of a gala exceed the rate limit.
+  for (const [done, { bidder }] of bills.filter(getsInvoice).entries()) {
+    onRetry(texts.importing.progress({ done: formatWhole(done), all: formatWhole(bills.length) }));
+    await patiently(() => (
+      changePaper('POST', `${paperPath(saleId, 'invoices', bidder)}/issue`, {}, onRetry)));
   }
   const accounts = bills.flatMap((bill) => (getsInvoice(bill) ? [] : bill.account ?? []));
   while (accounts.length > 0) {
-    await send({ accounts: accounts.splice(0, REMINDERS_AT_ONCE) }, onRetry);
+    const some = accounts.splice(0, REMINDERS_AT_ONCE);
+    await patiently(() => send({ accounts: some }, onRetry));
   }
   const left = seen.length - bills.length;
   return [bills.length > 0 && texts.charging.mailed({ count: bills.length }),

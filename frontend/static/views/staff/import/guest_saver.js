@@ -3,12 +3,13 @@
 // wrong. An interruption between creating accounts and naming them leaves unused sign-in slips.
 
 import { changeGuests, saleOfLimit } from '../../../connection/guests.js';
+import { patiently } from '../../../connection/staff_requests.js';
 import { write } from '../../../connection/writes.js';
 import { CONTACTS_A_REQUEST } from '../../../limits.js';
 import { texts } from '../../../texts/staff_texts.js';
 import { laterExpiry } from '../print/slip_expiry.js';
 import { addTo } from './cells/picture_files.js';
-import { patiently, stopsImport } from './form/server_lots.js';
+import { stopsImport } from './form/server_lots.js';
 
 /** @typedef {import('./guest_import.js').GuestRow} GuestRow */
 /** @typedef {Api.Cards['accounts'][number]} Card */

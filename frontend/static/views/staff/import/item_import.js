@@ -2,7 +2,7 @@
 // there is one.
 
 import { readItems } from '../../../connection/items.js';
-import { saveItem } from '../../../connection/staff_requests.js';
+import { patiently, saveItem } from '../../../connection/staff_requests.js';
 import { formatMoney, formatWhole } from '../../../format/locale.js';
 import { countIn } from '../../../format/typed_count.js';
 import { readPercent } from '../../../parts/percent_field.js';
@@ -13,7 +13,6 @@ import {
 import { CellReader, isNothing, isZero, SheetReader } from './cells/cell_reader.js';
 import { areAmounts, areWords, LOT_COLUMNS } from './cells/lot_columns.js';
 import { ONLY_TOTAL, skippedRow } from './rows/other_lines.js';
-import { patiently } from './form/server_lots.js';
 import { listed } from './form/summary.js';
 
 /**

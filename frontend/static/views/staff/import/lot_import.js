@@ -3,7 +3,7 @@
 import { readPeopleOf } from '../../../connection/guests.js';
 import { uploadImage } from '../../../connection/images.js';
 import { RequestError } from '../../../connection/requests.js';
-import { correct, createLots, editLot } from '../../../connection/staff_requests.js';
+import { correct, createLots, editLot, patiently } from '../../../connection/staff_requests.js';
 import { eveningAfter, localTimeOf, readLocalTime } from '../../../format/dates.js';
 import { formatWhole } from '../../../format/locale.js';
 import {
@@ -30,7 +30,7 @@ import { planLots } from './lot_plan.js';
 import { readLots } from './lot_rows.js';
 import { nameKey, People } from './cells/people.js';
 import { addTo, PictureFiles } from './cells/picture_files.js';
-import { addReserves, patiently, readLotsOf, stopsImport } from './form/server_lots.js';
+import { addReserves, readLotsOf, stopsImport } from './form/server_lots.js';
 import { listed, pricesOf } from './form/summary.js';
 
 /** @typedef {import('./lot_plan.js').LotRow} LotRow */

@@ -1,7 +1,7 @@
 // The import of results from paper bid sheets: each line awards a lot of the sale.
 
 import { readPeopleOf } from '../../../connection/guests.js';
-import { correct } from '../../../connection/staff_requests.js';
+import { correct, patiently } from '../../../connection/staff_requests.js';
 import { formatMoney, formatWhole } from '../../../format/locale.js';
 import { nameTest } from '../../../format/sheets/columns.js';
 import { FAR_ABOVE } from '../../../limits.js';
@@ -21,7 +21,7 @@ import { areTicks } from './rows/marks.js';
 import { skippedRow } from './rows/other_lines.js';
 import { isPaymentCard } from './rows/payment_cards.js';
 import { PADDLE_NAMES, PERSON_COLUMNS } from './rows/person_columns.js';
-import { patiently, readLotsOf } from './form/server_lots.js';
+import { readLotsOf } from './form/server_lots.js';
 import { listed, pricesOf } from './form/summary.js';
 
 /** @typedef {import('../../../format/sheets/columns.js').Column} Column */

@@ -3,14 +3,8 @@
 import { readAuctions } from '../../../../connection/reads.js';
 import { readList } from '../../../../connection/lists.js';
 import { isRefusal, RequestError } from '../../../../connection/requests.js';
-import { readReserve } from '../../../../connection/staff_requests.js';
-import {
-  AUCTIONS_PER_PAGE,
-  REQUEST_TIMEOUT_MS,
-  SHORT_ENTRIES_PAGE,
-  SLOW_DOWN_MS,
-  SLOW_DOWN_TIMES,
-} from '../../../../limits.js';
+import { patiently, readReserve } from '../../../../connection/staff_requests.js';
+import { AUCTIONS_PER_PAGE, REQUEST_TIMEOUT_MS, SHORT_ENTRIES_PAGE } from '../../../../limits.js';
 
 /** @typedef {Api.Auction & {reserve?: number | null}} ServerLot see addReserves() */
 
@@ -59,24 +53,6 @@ export async function addReserves(lots, saleId, { account, isOperator }) {
     lot.reserve = reserves[lot.id];
     // The list lacks the reserves of ended lots outside sales, so they are read one by one.
     if (isOperator) lot.reserve ??= await patiently(() => readReserve(lot.id));
-  }
-}
-
-/**
- * Repeats a request after a pause if the server asks for fewer of them.
- * @template T
- * @param {() => Promise<T>} request
- * @returns {Promise<T>}
- */
-export async function patiently(request) {
-  for (let times = 1; ; times += 1) {
-    try {
-      return await request();
-    } catch (error) {
-      const isTooOften = isRefusal(error, TOO_OFTEN);
-      if (!isTooOften || times === SLOW_DOWN_TIMES) throw error;
-    }
-    await new Promise((resolve) => { setTimeout(resolve, SLOW_DOWN_MS); });
   }
 }
 
