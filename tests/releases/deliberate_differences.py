@@ -95,6 +95,8 @@ DELIBERATE = [
                r'\w+ GET (/api)?/auctions/ID/proof text: the UNSOLD lot lacks '
                r'\{"opens":\d+,"field":"reserve",'),
 
+    Deliberate("0.8", "Outages", r"gateway \w+ /api/setup json\.outage: was \{.*\}, is None$",
+               oldest="0.5"),
     # A falling price goes back by the time for which the folder was not open.
     Deliberate("0.8", "Outages", r"webhook message auction\.extended: is new: ", after_s=7_200),
 

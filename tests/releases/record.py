@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Records a release: its executable writes data folders, opens copies of them, and answers.
 
-    tests/releases/record.py 0.4 build/release/gavel
+    tests/releases/record.py 0.8 build/release/gavel [FOLDER ...]
 
 It needs the packages of the tests, and PostgreSQL.
 
@@ -9,15 +9,21 @@ NAME.tar.xz has the data. NAME.json.xz has requests with the release's responses
 receipts, webhook messages, and the metrics of each port. Beside them are openapi.json.xz and
 help.txt.
 
-    machine      all services in one process
-    coordinated  the same with two-phase commit
+Each release has these three folders, which together show its commands, tables and databases:
+
+    machine      all services in one process, with a snapshot and the archive
+    backup       the output of `gavel backup`, whose restore applies the log from its first entry
     cluster      three Raft nodes, separate services and a coordinator, after a kill
+
+The other folders have the same scenario in another form. Name one only if the release has changed
+how that form is stored. Otherwise its recording of an earlier release still shows it.
+
+    coordinated  one machine with two-phase commit, whose log has all transactions
     export       the output of `gavel export`
-    joined       from 0.2: three machines that joined with JOIN, after a kill
-    pruned       from 0.2: a pruned log with compressed blocks and its backup, after a kill
-    backup       from 0.2: the output of `gavel backup`
-    postgresql   from 0.2: a dump of the log, and the data folder
-    restored     from 0.5: a machine that was restored from a backup between the two days
+    joined       three machines that joined with JOIN, after a kill
+    pruned       a pruned log with compressed blocks and its backup, after a kill
+    postgresql   a dump of the log, and the data folder
+    restored     a machine that was restored from a backup between the two days
 
 The responses come from two runs of the release on copies of the folder. A value that differs
 between them is stored as {"$varies": KIND}. `repeats` are earlier writes with their idempotency
@@ -31,7 +37,9 @@ on. A test is skipped if another program uses them.
 These things are in no recording: the snapshot file of a single machine of 0.1, which needs 200,000
 entries; a transaction that is undecided at the stop; a restore that is unconfirmed at the stop; a
 server that waits because it is superseded; saved settings with which a server would call another
-one; and what `gavel restore --off-site` notes in setup.json."""
+one, and so the file mail.sealed; what `gavel restore --off-site` notes in setup.json; a step of the
+clock that counts as an outage, which must last 15 minutes; and the subfolders before-upgrade-N and
+set-aside-N of a backup."""
 
 from __future__ import annotations
 
@@ -62,18 +70,21 @@ from harness.waiting import wait_for
 FIRST_DAY_S = 1_767_607_200  # 2026-01-05 10:00 UTC
 FIRST_PORT = 31_000  # above the ports of the browser tests, below those that Linux assigns
 SNAPSHOTS = {"RAFT_SNAPSHOT_ENTRIES": "100"}
+LIVE_KEY = "sk_live_of_the_first_day"  # on which nobody pays by card
 TOKEN_KEY = "the key of the recorded bidder token"
 
-# The layout, the settings, and the word that --help has if the release can write such a folder.
-FOLDERS: dict[str, tuple[str, dict[str, str], str]] = {
-    "machine": ("machine", SNAPSHOTS, "DATA_DIR"),
-    "coordinated": ("coordinated", {}, "COORDINATOR_URL"),
-    "cluster": ("cluster", SNAPSHOTS, "RAFT_PEERS"),
-    "joined": ("joined", SNAPSHOTS, "ADVERTISE_URL"),
-    "pruned": ("machine", SNAPSHOTS, "--prune"),
-    "postgresql": ("machine", SNAPSHOTS, "postgresql://"),
-    "restored": ("machine", SNAPSHOTS, "BACKUP_DIR"),
+# The layout and the settings. The folders `backup` and `export` are made from `machine`.
+FOLDERS: dict[str, tuple[str, dict[str, str]]] = {
+    "machine": ("machine", SNAPSHOTS),
+    "coordinated": ("coordinated", {}),
+    # Open sealed lots add a random number of entries before the kill, often more than 100.
+    "cluster": ("cluster", {"RAFT_SNAPSHOT_ENTRIES": "400"}),
+    "joined": ("joined", SNAPSHOTS),
+    "pruned": ("machine", SNAPSHOTS),
+    "postgresql": ("machine", SNAPSHOTS),
+    "restored": ("machine", SNAPSHOTS),
 }
+USUAL_FOLDERS = {"machine", "backup", "cluster"}
 BUSY_BIDS = {"pruned": 4_500}  # the log is pruned in blocks of 2,000 entries
 
 
@@ -97,41 +108,42 @@ def stop_and_restore(gavel: Installation, waits: bool,
 
 
 class Recorder:
-    def __init__(self, executable: str, target: Path, first_port: int) -> None:
+    def __init__(self, executable: str, target: Path, first_port: int, folders: set[str]) -> None:
         self._executable = executable
         self._target = target
         self._first_port = first_port
+        self._folders = folders
 
     def record(self) -> None:
-        text = self._record_interface()
-        for number, (name, (_, _, word)) in enumerate(FOLDERS.items()):
-            if word in text:
+        self._record_interface()
+        for number, name in enumerate(FOLDERS):
+            if name in self._folders:
                 self._record_folder(name, self._setup(name, number))
 
     def _setup(self, name: str, number: int) -> dict[str, Any]:
-        layout, settings, _ = FOLDERS[name]
+        layout, settings = FOLDERS[name]
         return {"layout": layout, "settings": settings, "postgresql": name == "postgresql",
                 "first_port": self._first_port + number * StoredPorts.COUNT}
 
-    def _record_interface(self) -> str:
+    def _record_interface(self) -> None:
         with installed(self._executable, self._setup("machine", 0)) as gavel:
             gavel.set_clock(FIRST_DAY_S)
             gavel.start()
-            text = whole_help(gavel)
-            (self._target / "help.txt").write_text(text)
+            (self._target / "help.txt").write_text(whole_help(gavel))
             write_json(self._target / "openapi.json.xz", gavel.call("GET", "/openapi.json").json)
-            if "BIDDER_TOKEN_KEY" in text:
-                token = gavel.run("token", "ann", settings={"BIDDER_TOKEN_KEY": TOKEN_KEY})
-                (self._target / "bidder_token.txt").write_text(
-                    f"{FIRST_DAY_S}\n{TOKEN_KEY}\nann\n{token}")
-            return text
+            token = gavel.run("token", "ann", settings={"BIDDER_TOKEN_KEY": TOKEN_KEY})
+            (self._target / "bidder_token.txt").write_text(
+                f"{FIRST_DAY_S}\n{TOKEN_KEY}\nann\n{token}")
 
     # ---- The data ----
 
     def _record_folder(self, name: str, setup: dict[str, Any]) -> None:
         with installed(self._executable, setup) as gavel:
             scenario, delivered = self._play(gavel, name)
+            snapshot = scenario.snapshot_index()
             reads = [with_least_rights(gavel, read) for read in scenario.all_reads()]
+            assert scenario.snapshot_index() == snapshot, (
+                "by chance, a snapshot has replaced the last entries of the log; record again")
             archives = self._archive(gavel, name)
             recording = {"setup": setup, "time": round(gavel.now()) + 1, "lots": scenario.lots,
                          "passkey": scenario.passkey, "receipts": scenario.receipts,
@@ -144,19 +156,21 @@ class Recorder:
             for part, sent in requests.items():
                 both[part] = [{"request": one, "response": response}
                               for one, response in zip(sent, both[part])]
-            both["undelivered"] = self._undelivered(archive, recording)
+            both |= self._two_hours_later(archive, recording)
             write_json(archive.with_name(archive.name.replace(".tar.", ".json.")), recording | both)
 
     def _play(self, gavel: Installation, name: str) -> tuple[Scenario, dict[str, str]]:
         gavel.set_clock(FIRST_DAY_S)
         # Without the setting, a single process stores a secret of its own.
-        gavel.start(**{"CLUSTER_TOKEN": ""} if len(gavel.processes) == 1 else {})
-        scenario = Scenario(gavel)
-        scenario.first_day()
-        gavel.wait_for_views()
-        if name == "restored":
-            stop_and_restore(gavel, scenario.has("/api/restore/confirm"))
-        gavel.stop()
+        secret = {"CLUSTER_TOKEN": ""} if len(gavel.processes) == 1 else {}
+        with fake_stripe(gavel.clock) as fake:
+            gavel.start(**secret, STRIPE_URL=fake["STRIPE_URL"], STRIPE_SECRET_KEY=LIVE_KEY)
+            scenario = Scenario(gavel)
+            scenario.first_day()
+            gavel.wait_for_views()
+            if name == "restored":
+                stop_and_restore(gavel, scenario.has("/api/restore/confirm"))
+            gavel.stop()
         gavel.set_clock(FIRST_DAY_S + 10 * DAY_S)
         with (contextlib.closing(MailServer()) as mail, contextlib.ExitStack() as stripe,
               receivers(gavel, 500) as (working, failing)):
@@ -187,8 +201,7 @@ class Recorder:
         """Ends the processes. Clusters and the pruned machine are killed, so that their
         write-ahead logs are in the folder."""
         archives: dict[str, list[str]] = {name: ["data"]}
-        has_backups = "\n  backup " in gavel.run("--help")
-        if name == "machine" and has_backups:
+        if name == "machine":
             gavel.run("backup", BACKUP)
             archives["backup"] = [BACKUP]
         if name == "pruned":
@@ -198,7 +211,7 @@ class Recorder:
             gavel.kill()
             archives[name] += sorted(path.name for path in gavel.folder.glob("node?"))
         gavel.stop()
-        if name == "machine":
+        if name == "machine" and "export" in self._folders:
             gavel.run("export", "data/auction.db", EXPORT)
             archives["export"] = [EXPORT]
         if name == "postgresql":
@@ -228,31 +241,45 @@ class Recorder:
                 gavel.wait_for_views()
             return run | {"metrics": metrics_of(gavel)}
 
-    def _undelivered(self, archive: Path, recording: dict[str, Any]) -> dict[str, str]:
-        """The messages that the failing webhook gets when it works again, two hours later."""
-        kinds = ('"won"', '.won"', '"dispute_', '"payment_undone"')
+    def _two_hours_later(self, archive: Path, recording: dict[str, Any]) -> dict[str, Any]:
+        """The messages that the failing webhook gets when it works again, and the lots that get
+        time back for this outage."""
+        kinds = ('"won"', '.won"', '"dispute_', '"payment_undone"', '.created"', '.bid"')
         count = sum(any(kind in body for kind in kinds) for body in recording["delivered"].values())
         if archive.name.startswith("export"):
             return {}  # it has the log only
-        with open_folder(self._executable, archive, recording["setup"],
-                         recording["time"] + 7_200) as gavel, receivers(gavel, 204) as (_, failing):
+        with (open_folder(self._executable, archive, recording["setup"], recording["time"] + 7_200,
+                          has_outages=True) as gavel, receivers(gavel, 204) as (_, failing)):
             gavel.start()
             wait_for(lambda: len(messages_of(failing)) == count, 60, f"{count} messages arrive")
-            return messages_of(failing)
+
+            def moved() -> list[str]:
+                notices = gavel.call("GET", "/api/notifications?kinds=extended", None, ADMIN).json
+                return [one["auction_id"] for one in notices["notifications"]
+                        if one["time"] > recording["time"] + 3_600]
+
+            return {"undelivered": messages_of(failing),
+                    "moved": wait_for(moved, 30, "the falling price goes back")}
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("release", help="the name of the new folder, such as 0.4")
+    parser.add_argument("release", help="the name of the new folder, such as 0.8")
     parser.add_argument("executable", type=Path)
+    parser.add_argument("folders", nargs="*", metavar="FOLDER",
+                        help="further folders, whose stored form the release has changed")
     arguments = parser.parse_args()
+    folders = USUAL_FOLDERS.union(arguments.folders)
+    if unknown := folders - {*FOLDERS, "backup", "export"}:
+        parser.error(f"unknown folders: {', '.join(sorted(unknown))}")
     target = RELEASES / arguments.release
     if target.exists():
         parser.error(f"{target} exists, and a recording never changes")
     first_port = FIRST_PORT + 100 * (len(recorded_releases()) % 17)
     with tempfile.TemporaryDirectory() as unfinished:
-        Recorder(str(arguments.executable.resolve()), Path(unfinished), first_port).record()
+        executable = str(arguments.executable.resolve())
+        Recorder(executable, Path(unfinished), first_port, folders).record()
         shutil.copytree(unfinished, target)
         target.chmod(0o755)
 

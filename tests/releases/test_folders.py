@@ -194,8 +194,17 @@ class WithWebhooks:
                                      parsed({name: arrived[name] for name in undelivered}),
                                      "message"))
             found += new_messages(arrived, undelivered)
+            moved = set(self.recording.get("moved", []))  # recorded from 0.8 on
+
+            def extensions() -> dict[str, str]:
+                return {name: lot for name, body in messages_of(working).items()
+                        if (message := json.loads(body))["type"] == "auction.extended"
+                        and name not in self.recording["delivered"]
+                        and (lot := message["data"]["auction_id"]) in moved}
+
+            wait_for(lambda: set(extensions().values()) == moved, 30, "the lots get time back")
             before = messages_of(working)
-            found += new_messages(before, self.recording["delivered"])
+            found += new_messages(before, self.recording["delivered"] | extensions())
 
             lot = self.recording["lots"]["plain"]
             closed = send(gavel, request("POST", f"/api/auctions/{lot}/close", None, ADMIN))
@@ -437,6 +446,47 @@ class WithAlarm:
         self.assertIn(MAILED_PROBLEM["subject"], text)
 
 
+class WithCopyOfAlarms:
+    def test_the_operator_is_told_of_a_problem_although_no_node_runs(self) -> None:
+        """Without the log, her address is only in the file alarms.sealed."""
+        with self.open(10) as gavel, contextlib.closing(MailServer()) as mail:
+            def alarms() -> list:
+                with contextlib.suppress(ConnectionError):
+                    report_problem(gavel, {"code": "node_disk_full", "subject": "another node"})
+                return mail.mails_to(ON_CALL)
+
+            gavel.start_process("accounts_service", MAIL_URL=mail.url)
+            text = text_of(wait_for(alarms, 30, "the operator is told")[0])
+            gavel.stop()  # before the mail server ends
+        self.assertIn(MAILED_PROBLEM["subject"], text)
+
+
+class WithScheduledBackup:
+    def test_the_backup_that_the_release_has_made_by_default_restores_the_first_day(self) -> None:
+        lot = self.reads(f"/api/auctions/{self.recording['lots']['old plain']}")
+        with self.open(10) as gavel:
+            (gavel.folder / "data/scheduled-backup").rename(gavel.folder / BACKUP)
+            shutil.rmtree(gavel.folder / "data")
+            gavel.run("restore", BACKUP)
+            gavel.start()
+            self.assertEqual(send(gavel, lot[0]["request"]).json["auction"]["bids"],
+                             lot[0]["response"]["json"]["auction"]["bids"])
+
+
+class WithRemovedLot:
+    def test_a_discarded_rehearsal_takes_the_history_of_a_lot_that_has_left_it(self) -> None:
+        lots = self.recording["lots"]
+        history = request("GET", f"/api/history?auction_id={lots['left the rehearsal']}")
+        with self.open(10) as gavel:
+            gavel.start()
+            self.assertTrue(send(gavel, history).json["events"])
+            other = send(gavel, request("GET", f"/api/auctions/{lots['stays in the rehearsal']}"))
+            sale = "/api/sales/" + other.json["auction"]["sale_id"]
+            self.assertEqual(send(gavel, request("DELETE", sale, None, ADMIN)).status, 204)
+            gavel.wait_for_views()
+            self.assertEqual(send(gavel, history).json["events"], [])
+
+
 class WithBackups:
     def test_a_backup_after_the_upgrade_restores_old_and_new_bids(self):
         """If the release has begun the folder of the backup, the new one continues it."""
@@ -497,10 +547,14 @@ def add_classes():
                 bases.append(WithSetupOfFirstMachine)
             if (release.name, name) == ("0.2", "joined"):
                 bases.append(WithPeopleOfFirstMachine)
-            if release.name in ("0.6", "0.7") and name in ("machine", "pruned"):
+            if release.name in ("0.6", "0.7", "0.8") and name in ("machine", "pruned"):
                 bases.append(WithLapsedOrders)
-            if release.name == "0.7" and name in ("machine", "pruned"):
+            if release.name in ("0.7", "0.8") and name in ("machine", "pruned"):
                 bases.append(WithAlarm)
+            if (release.name, name) == ("0.8", "cluster"):
+                bases.append(WithCopyOfAlarms)
+            if (release.name, name) == ("0.8", "machine"):
+                bases += [WithScheduledBackup, WithRemovedLot]
             if (release.name, name) == ("0.2", "backup"):
                 bases.append(WithNamesInBackup)
             title = f"Folder_{release.name.replace('.', '_')}_{name}"

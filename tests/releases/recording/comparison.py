@@ -26,7 +26,7 @@ MOMENTARY = re.compile("|".join([
     r" /(api/)?webhooks\S* json\.\w+\[\]\.(last_attempt|next_attempt|attempts|failures)",
     r" /api/outbox json\.(trouble|mails\[\]\.(reason|attempts|next_attempt))$",
     r" /api/audit\S* json\.rows\[\]\.count$",
-    r" /api/setup json\.(outage|is_package|address\.(choices|local_url))",
+    r" /api/setup json\.(is_package|address\.(choices|local_url))",
 ]))
 END_OF_LOG = re.compile(r'"index":\d+,"time_us":\d+')  # in the first line of the heads
 # A new write has a new index and time, and these values follow from them.

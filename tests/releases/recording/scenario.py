@@ -19,14 +19,18 @@ from .installation import ADMIN
 from .steps import DAY_S, UNDO
 from .steps.access_steps import AccessSteps
 from .steps.checkout_steps import CheckoutSteps
+from .steps.decision_steps import DecisionSteps
 from .steps.event_steps import EventSteps
 from .steps.guest_steps import GuestSteps
 from .steps.health_steps import HealthSteps
+from .steps.privacy_steps import PrivacySteps
 from .steps.receipt_steps import ReceiptSteps
 from .steps.refund_steps import RefundSteps
-from .steps.saved_card_steps import SavedCardSteps
+from .steps.schedule_steps import ScheduleSteps
 from .steps.setup_steps import SetupSteps
+from .steps.shop_steps import ShopSteps
 from .steps.ticket_steps import TicketSteps
+from .steps.vote_steps import VoteSteps
 
 MONTH = {"duration_seconds": 30 * DAY_S}
 PROXY = {"proxy": True, "increments": 5}
@@ -43,11 +47,13 @@ GIVERS = "/api/sales/{sale_id}/givers"
 GUESTS = "/api/sales/{sale_id}/guests"
 CHARGES = "/api/sales/{sale_id}/charges"
 PURCHASES = "/api/sales/{sale_id}/purchases"
+RELIST = "/api/auctions/{auction_id}/relist"  # a route of 0.8
 PROBLEM = {"Accept": "application/problem+json"}
 
 
-class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, HealthSteps, ReceiptSteps,
-               RefundSteps, SavedCardSteps, SetupSteps, TicketSteps):
+class Scenario(AccessSteps, CheckoutSteps, DecisionSteps, EventSteps, GuestSteps, HealthSteps,
+               PrivacySteps, ReceiptSteps, RefundSteps, ScheduleSteps, SetupSteps, ShopSteps,
+               TicketSteps, VoteSteps):
     # ---- The first day ----
 
     def first_day(self) -> None:
@@ -75,6 +81,11 @@ class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, HealthSteps, 
             self._old_seats()
         if self.has(UNDO):
             self._old_act()
+        if self.has(RELIST):
+            self._old_shop()
+            self._old_payout()
+            self._paid_lot("old privately paid")
+            self._lots_in_outage()
         if self.has("/api/setup", "patch"):
             self._save_settings()
         self.repeats.clear()
@@ -120,6 +131,8 @@ class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, HealthSteps, 
         hall = self._since_0_5(mail) if self.has(PURCHASES) else None
         if self.has(UNDO):
             self._since_0_6(mail)
+        if self.has(RELIST):
+            self._since_0_7(mail)
         self._since_0_4(mail, stop_stripe)
         if self.has("/api/sessions", "get"):
             self._devices(working.url + "/push")
@@ -132,12 +145,27 @@ class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, HealthSteps, 
         if hall and self.has(UNDO):
             self._waiting_ticket_mails(hall)
             self._newer_copy()
+        if self.has(RELIST):
+            self._waiting_mails_to_buyers()
         if self.has("/api/auctions/extend"):
             self._with_key("/api/auctions/extend", {"seconds": 600}, ADMIN)
-        self._fill_a_snapshot()
+        self._create("filler")
+        if self.has(RELIST) and "coordinator" in self.gavel.processes:
+            with self._added_participant() as participant:
+                self._votes(participant, "voted before the snapshot")
+                self._during_vote(participant, self._fill_a_snapshot)
+                self._votes(participant, "voted after the snapshot")
+                self._last_entries(working, failing)
+        else:
+            self._fill_a_snapshot()
+            self._last_entries(working, failing)
+
+    def _last_entries(self, working: Receiver, failing: Receiver) -> None:
         self._create("last", **PROXY, **MONTH)
         self._bids("last", "max_amount", ann=40, bob=25)
         self._post_event("last", "note", {"text": "Größe: 5 × 7", "numbers": [1, 2.5, None]})
+        if self.has(RELIST):
+            self._reported_activity(working, failing)
         # Otherwise a coordinator finishes them at some moment after each start.
         wait_for(lambda: all(one["finished"] for one in
                              self._do("GET", "/api/transactions").json["transactions"]),
@@ -184,6 +212,16 @@ class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, HealthSteps, 
         # These are the messages for notifiers. Without `last_kind`, the newer kinds are left out.
         self.reads.append(request("GET", "/messages?last_kind=255", service="auction_service"))
 
+    def _since_0_7(self, mail: MailServer) -> None:
+        """Needs Stripe."""
+        self._shop()
+        self._postponed_sale()
+        self._lot_that_left_a_rehearsal()
+        self._privacy(mail)
+        self._decisions()
+        self._do("PUT", "/api/house", {"opening_hours": None, "payment": "Cash or card"}, ADMIN)
+        self._continued_server()
+
     def _busy_lot(self, bids: int) -> None:
         """Thousands of bids fill the compressed blocks of the log, the events and the history."""
         self._create("busy")
@@ -194,18 +232,38 @@ class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, HealthSteps, 
                                      {"Prefer": "return=minimal"})
                 assert answer.status == 200, str(answer)
 
+    def snapshot_index(self) -> int | None:
+        """Of a cluster's first node."""
+        if self.gavel.layout != "cluster":
+            return None
+        return self._do("GET", "/raft/status", None, CLUSTER, "node1").json["snapshot_index"]
+
     def _fill_a_snapshot(self) -> None:
-        """With RAFT_SNAPSHOT_ENTRIES=100, all of the above is in a snapshot after this."""
-        self._create("filler")
-        for number in range(110):
+        """All of the above is in a snapshot after this. A cluster stops at its first node's
+        snapshot, so that the remaining entries stay in the log behind it."""
+        before = self.snapshot_index()
+        for number in range(int(self.gavel.environment.get("RAFT_SNAPSHOT_ENTRIES", 0)) + 10):
             self._do("POST", self._path("filler", "bid"), {"bidder": "eve", "amount": 11 + number})
+            if self.snapshot_index() != before:
+                break
+
+    def _reported_activity(self, *receivers: Receiver) -> None:
+        """These webhooks come last, because the scenario has many creates and bids."""
+        for receiver in receivers:
+            self._add_webhook(receiver.url + "/activity", ["created", "bid"])
+        self._create("reported", ADMIN, reference="order 4", seller="shop", currency="EUR", **MONTH)
+        self._bids("reported", ann=20)
+        self._end("reported")
+        self.unlisted_notices += 2
+
+    def _add_webhook(self, url: str, kinds: list[str]) -> str:
+        """Returns its path."""
+        body = {"url": url, "kinds": kinds, "secret": WEBHOOK_SECRET}
+        return "/api/webhooks/" + str(
+            self._do("POST", "/api/webhooks", body, ADMIN).json["webhook"]["id"])
 
     def _webhooks(self, working: Receiver, failing: Receiver) -> None:
-        def add(url: str, kinds: list[str]) -> str:
-            body = {"url": url, "kinds": kinds, "secret": WEBHOOK_SECRET}
-            return "/api/webhooks/" + str(
-                self._do("POST", "/api/webhooks", body, ADMIN).json["webhook"]["id"])
-
+        add = self._add_webhook
         self._do("DELETE", add(working.url + "/deleted", KINDS), None, ADMIN)
         kinds = KINDS + (CHARGE_KINDS if self.has(CHARGES) else [])
         of_both = DISPUTE_KINDS if self.has(PURCHASES) else []
@@ -430,6 +488,13 @@ class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, HealthSteps, 
 
     # ---- What is recorded ----
 
+    def _pages_of_audit_log(self) -> list[str]:
+        """They begin behind the newest row, so the rows of later requests do not shift them."""
+        pages, path = [], "/api/audit?limit=1"
+        while after := self._do("GET", path, None, ADMIN).json["next"]:
+            pages.append(path := f"/api/audit?limit=1000&after={after}")
+        return pages
+
     def all_reads(self) -> list[Request]:
         paths = ["/api/auctions", "/api/auctions?limit=3&bids=0", "/api/auctions/99999",
                  "/api/auctions?status=OPEN&bids=1", "/api/history", "/api/history?limit=5",
@@ -442,7 +507,7 @@ class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, HealthSteps, 
         paths += [path for path in ("/api/house", "/api/settlement", "/api/accounts", "/api/links",
                                     "/api/me", "/api/restore") if self.has(path, "get")]
         if self.has("/api/audit", "get"):
-            paths.append("/api/audit?limit=1000")  # one page, although later requests add rows
+            paths += self._pages_of_audit_log()
         for lot, number in self.lots.items():
             paths += [self._path(lot, "proof")]
             if lot != "busy":
