@@ -75,7 +75,8 @@ class SavedCardSteps(SaleSteps):
         first, second = (f"/api/cards/found/{one['id']}/assign" for one in search()["found"])
         buyer = {"sale_id": sale.rpartition("/")[2], "bidder": "ann"}
         self._with_key(first, buyer, ADMIN)
-        self._with_key("/api/restore/confirm", {"next_number": 40}, ADMIN)
+        self._with_key("/api/restore/confirm", {"next_number": 40, "desk_payments_entered": True},
+                       ADMIN)
         self.reads += [request("GET", path, None, ADMIN)
                        for path in ("/api/cards/found", sale + "/items", sale + "/invoices")]
         self.writes.append(request("POST", second, buyer, ADMIN))
