@@ -189,12 +189,13 @@ class Secrets(FiltersTest):
                                       f"/api/auctions?reference=a-secret&seller=%23{seller.number}",
                                       None, rival.headers), 403)
 
-    def test_a_relisted_lot_keeps_its_reference(self):
+    def test_a_relisted_lot_keeps_its_reference_and_a_seller_without_an_account(self):
         lot = self.gavel.create(headers=OPERATOR, seller="sam", reference="r")["id"]
         self.post(lot, "close")
         again = self.gavel.call("POST", f"/api/auctions/{lot}/relist",
                                 {"name": "Laptop", "starting_bid": 40}, OPERATOR)
-        self.assertEqual(again.json["auction"]["reference"], "r")
+        self.assertEqual((again.json["auction"]["reference"], again.json["auction"]["seller"]),
+                         ("r", "sam"))
 
     def test_an_unusable_filter_is_refused_instead_of_selecting_all_lots(self):
         self.gavel.create()

@@ -108,7 +108,9 @@ class SettlementHandler : public SubjectHandler {
             const std::string reference = old->details_or_empty().reference;
             if (reads_secrets && !reference.empty()) fields.emplace("reference", reference);
             // Outside sales, the house's own lots have the operator who made them as their seller.
-            const Account* const seller = book().accounts().find(account_named(rules.seller));
+            const Account* const seller = rules.seller.starts_with('#')
+                                              ? book().accounts().find(account_named(rules.seller))
+                                              : nullptr;
             if (!old->place && seller != nullptr && seller->rights.role == Role::manager) {
                 rules.seller.clear();
             }
