@@ -125,20 +125,21 @@ test('bills beyond the rate limit are mailed too, and the dialog shows the progr
   const mails = await MailServer.launch();
   const room = await GalaRoom.open(t, browser(), 'en-GB', { MAIL_URL: mails.url });
   t.after(() => mails.close());
-  const guests = await room.operator.makeCards(3, null);
+  const guests = await room.operator.makeCards(12, null);
   for (const { number } of guests) {
     await room.operator.request('PUT', `/api/accounts/${number}/email`,
       { email: `guest${number}@example.org` });
     await room.api('POST', `invoices/${number}/lines`, { kind: 'donation', amount: 40 });
   }
   const otto = await room.visit('Otto', 'operator', `#/operators/sales/${room.sale.id}/checkout`);
-  await otto.page.route(`**/invoices/${guests[1].number}/issue`, async (route) => {
-    await otto.shows('dialog', '1 of 3…');
+  await otto.page.route(`**/invoices/${guests[10].number}/issue`, async (route) => {
+    await otto.shows('dialog', '10 of 12…');
     await route.fulfill({ status: 429, headers: { 'Retry-After': '1' }, json: { error: 'too many' } });
   }, { times: 1 });
-  await settleOpenBills(otto, 'Mail 3 bills: €120');
+  await settleOpenBills(otto, 'Mail 12 bills: €480');
   await expectEqual(
-    () => guests.map(({ number }) => mails.subjects(`guest${number}@example.org`).length), [1, 1, 1]);
+    () => guests.map(({ number }) => mails.subjects(`guest${number}@example.org`).length),
+    guests.map(() => 1));
   assert.deepEqual(room.problems, []);
 });
 

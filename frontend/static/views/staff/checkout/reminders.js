@@ -12,6 +12,8 @@ import { texts } from '../../../texts/staff_texts.js';
 import { guestWords } from '../guests/fields/guest_field.js';
 import { isIncomplete } from '../../common/bill/delivery.js';
 
+const PROGRESS_EVERY = 10; // bills; each new text is drawn, and read out by a screen reader
+
 /**
  * False if the buyer gets a reminder instead of a new invoice.
  * @param {Api.Invoice} invoice
@@ -37,7 +39,9 @@ export async function mailBills(saleId, seen, onRetry) {
   const bills = seen.filter((bill) => present.has(stateOf(bill)));
   // Each invoice takes a request, so those of a gala exceed the rate limit.
   for (const [done, { bidder }] of bills.filter(getsInvoice).entries()) {
-    onRetry(texts.importing.progress({ done: formatWhole(done), all: formatWhole(bills.length) }));
+    if (done % PROGRESS_EVERY === 0) {
+      onRetry(texts.importing.progress({ done: formatWhole(done), all: formatWhole(bills.length) }));
+    }
     await patiently(() => (
       changePaper('POST', `${paperPath(saleId, 'invoices', bidder)}/issue`, {}, onRetry)));
   }
