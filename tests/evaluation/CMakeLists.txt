@@ -15,3 +15,8 @@ set_tests_properties(run_benchmarks_quick PROPERTIES LABELS evaluation TIMEOUT 6
 gavel_test(large_inputs COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_large_inputs.py)
 set_tests_properties(large_inputs PROPERTIES LABELS evaluation TIMEOUT 300
   ENVIRONMENT "GAVEL_BIN=$<TARGET_FILE:gavel>")
+
+gavel_test(feature_sizes_quick
+  COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/evaluation/feature_sizes.py $<TARGET_FILE:gavel>
+          --guests 30 --lots 40)
+set_tests_properties(feature_sizes_quick PROPERTIES LABELS evaluation TIMEOUT 600)
