@@ -138,7 +138,8 @@ class Gala(House):
             self.write(f"{self.sale}/guests", {"guests": [
                 {"account": one, "paddle": str(one)} for one in part]}, "PATCH")
         self.create([
-            catalogue.auction() | {"sale_id": self.id, "seller": self.random.choice(self.consignors)}
+            catalogue.auction()
+            | {"sale_id": self.id, "seller": self.random.choice(self.consignors)}
             | ({"closes_at": self.begin + 7_200} if number % 10 == 9 else {})
             for number in range(lots)])
         self.lots = self.get(f"/auctions?sale_id={self.id}&bids=0")["auctions"]
@@ -183,7 +184,8 @@ class Gala(House):
             self.write(f"/auctions/{lot}/bid", {"bidder": self.bidders[0], "amount": 7_001 + turn})
 
             def has_bid() -> bool:
-                return f":{7_001 + turn}".encode() in self.send("GET", f"{path}&last_event_id={last}")
+                news = self.send("GET", f"{path}&last_event_id={last}").decode()
+                return f":{7_001 + turn}" in news
 
             until(has_bid, "a poll has the bid")
             with self.timing("a further poll"):
@@ -343,6 +345,10 @@ def measure_status(executable: str, times: Times, lots: int, seed: int) -> None:
             check(len(nodes) == servers.NODES and all(node["entries"] for node in nodes), "entries")
 
 
+def medians(pairs: list[tuple[float, float]]) -> list[float]:
+    return [statistics.median(column) for column in zip(*pairs)]
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -360,8 +366,8 @@ def main() -> int:
         measure_status(options.executable, times, lots, options.seed)
     rows: list[list[str | float]] = []
     for feature in usual:
-        usual_ms, usual_cpu_ms = map(statistics.median, zip(*usual[feature]))
-        large_ms, large_cpu_ms = map(statistics.median, zip(*large[feature]))
+        usual_ms, usual_cpu_ms = medians(usual[feature])
+        large_ms, large_cpu_ms = medians(large[feature])
         rows.append([feature, usual_ms, large_ms, large_ms / usual_ms, large_cpu_ms / usual_cpu_ms])
     table(f"feature|{options.guests:,} guests and {options.lots:,} lots, ms|ten times as many, ms|"
           "factor|factor of CPU time", rows)
