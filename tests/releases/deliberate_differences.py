@@ -57,35 +57,20 @@ DELIBERATE = [
                r"gateway GET /api/setup json\.backup: was None, is \{.*/scheduled-backup"
                r"('| was made, but no node has the pictures )", oldest="0.5"),
 
-    *(Deliberate("0.8", "Adding a node", removed, oldest="0.7") for removed in (
-        "setting RAFT_JOIN: is missing", "option --add of members: is missing")),
-    Deliberate("0.8", "Leftovers of earlier releases",
-               r"metric gavel_messages_lost_total at gateway: ", oldest="0.7"),
     Deliberate("0.8", "Refunds",
                r"gateway POST /api/sales/ID/invoices/\w+/payments status: was 200, "
                r"is \{'status': 409, .*'gavel-error': 'needs_reduce_price'", oldest="0.4"),
-    *(Deliberate("0.8", "Undoing by amount", change, oldest="0.6") for change in (
-        r"gateway POST /api/sales/ID/(invoices/bob/payments|statements/sam/payouts) status: "
-        r"was (200|409), is \{'status': 400, .*'gavel-param': 'undo'",
-        r"OpenAPI (schemas New(Payment|Payout)|POST \S+/(payments|payouts) request \S+) \.undo: ")),
+    Deliberate("0.8", "Undoing by amount",
+               r"gateway POST /api/sales/ID/(invoices/bob/payments|statements/sam/payouts) status: "
+               r"was (200|409), is \{'status': 400, .*'gavel-param': 'undo'", oldest="0.6"),
     *(Deliberate("0.8", "One sum for each question", change) for change in (
         r"gateway .*(\.report\.(net_)?income|\.items_total|\.counts\.expected): is missing",
-        r"gateway .*\.(account|accounts\[\])\.committed: is missing",
-        r"OpenAPI .*(\.report|schemas Report )\.(net_)?income: ",
-        r"OpenAPI .*(\.items_total|(\.counts|schemas DoorCounts )\.expected): ",
-        r"OpenAPI .*(\.account|\.accounts\[\]|schemas Account )\.committed: ")),
+        r"gateway .*\.(account|accounts\[\])\.committed: is missing")),
     Deliberate("0.8", "Flags beside an invoice",
-               r"(gateway .* json|OpenAPI .* )\.(extended_payments|has_acts): is missing",
-               oldest="0.6"),
-    Deliberate("0.8", "The parameter `before`",
-               r"OpenAPI (parameters Before|GET /api/(transactions|\S+/deliveries) query before): ",
-               oldest="0.7"),
+               r"gateway .* json\.(extended_payments|has_acts): is missing", oldest="0.6"),
     Deliberate("0.8", "Allowing charges after a restore",
-               r"(gateway|route|OpenAPI) POST /api/cards/confirm_restore\b", oldest="0.5"),
+               r"gateway POST /api/cards/confirm_restore\b", oldest="0.5"),
 
-    Deliberate("0.8", "Deleting an account",
-               r"OpenAPI DELETE /api/accounts/\{account\} 204 header Gavel-Warning: is missing$",
-               oldest="0.7"),
     *(Deliberate("0.8", "Private totals", change, oldest="0.4") for change in (
         r"gateway \w+ /api/sales\S* json\.(sale|sales\[\])\.raised(\.\w+)?: is missing;",
         r"gateway \w+ /api/sales/ID/\S+ json\.(item|items\[\])\.total: is missing;")),

@@ -12,7 +12,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-RELEASE, COMMIT = "0.7", "b85579b11ffa1f1d89e67aa675fd05357f353485"
+RELEASE, COMMIT = "0.8", "42106e6cbe2c34982e54b388ff2dfa6c0d430605"
 ROOT = Path(__file__).resolve().parents[2]
 
 

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import itertools
 import re
 import shutil
 import subprocess
@@ -15,7 +14,6 @@ from harness.five_services import FiveServicesTest
 from harness.gavel_process import EXECUTABLE, OPERATOR, clean_environment
 from harness.images import image_file
 from harness.ledger import Ledger
-from harness.participant import Participant
 from harness.postgres import PostgresServer
 from harness.program import main
 from harness.raft_test import RaftTest
@@ -79,20 +77,6 @@ class Upgrade:
             return leader is node
 
         wait_for(leads, 30, f"node {node.id} leads")
-
-    def cluster_with_an_old_follower(self):
-        """Also returns its leader, that follower, and a function for writes that must succeed."""
-        cluster = self.unstarted_cluster(3, environment={"RAFT_ELECTION_TIMEOUT_MS": "2000-3000"})
-        leader, _, old = cluster.nodes.values()
-        old.process.executable = self.previous
-        self.lead(cluster.start(), leader)
-
-        def post(path, **body):
-            answer = post_as_house(leader, path, body)
-            self.assertLess(answer.status, 300, answer.text)
-            return answer.json
-
-        return cluster, leader, old, post
 
     def assert_waits_for_the_upgrade(self, node, fields):
         def is_refused():
@@ -239,153 +223,12 @@ class Upgrade:
         gavel.stop()
 
 
-class From07(Upgrade, RaftTest):
+class From08(Upgrade, RaftTest):
     new_fields = {}
     tested_format = 36  # by `new_fields`, or by a test of a new effect
 
     def test_this_class_tests_the_newest_format(self):
         self.assertEqual(format_of(EXECUTABLE), self.tested_format)
-
-    def test_transactions_take_two_rounds_until_the_nodes_and_the_coordinator_are_upgraded(self):
-        for coordinator_is_first in (True, False):
-            cluster = self.unstarted_cluster(3)
-            for node in cluster.nodes.values():
-                node.process.executable = self.previous
-            gavel = self.unstarted_platform(separate=True, coordinators=1, auctions=cluster.urls)
-            coordinator = gavel.processes["coordinator_1"]
-            coordinator.executable = self.previous
-            cluster.start()
-            gavel.start()
-            keys = (f"key {number}" for number in itertools.count())
-            created = []
-
-            def entries_of(path, body, key):
-                """1 if the entry that carries out the transaction is its first one, else 2."""
-                answer = wait_for(lambda: (one := gavel.call(
-                    "POST", path, body, {"Idempotency-Key": key})).status < 500 and one, 30, path)
-                self.assertLess(answer.status, 300, answer.text)
-                newest = next(one for one in gavel.transactions() if one["state"] == "COMMIT")
-                is_first = newest["position"] == int(answer.headers["gavel-index"])
-                return answer.json["auction"]["id"], 1 if is_first else 2
-
-            def rounds():
-                key = next(keys)
-                lot, of_create = entries_of("/api/auctions", self.body(key, {}), key)
-                created.append((key, lot))
-                return {of_create, entries_of(f"/api/auctions/{lot}/close", {}, key)[1]}
-
-            nodes = [node.process for node in cluster.nodes.values()]
-            for process in [coordinator, *nodes] if coordinator_is_first else [*nodes, coordinator]:
-                self.assertEqual(rounds(), {2})
-                upgrade(process)
-                cluster.wait_leader()
-                gavel.wait_ready()
-            wait_for(lambda: rounds() == {1}, 30, "one round is enough")
-            for key, lot in created:
-                self.assertEqual(entries_of("/api/auctions", self.body(key, {}), key)[0], lot)
-            self.assertEqual([one["status"] for one in gavel.auctions()], ["CLOSED"] * len(created))
-            wait_for(lambda: all(one["finished"] for one in gavel.transactions()), 15, "all finish")
-            cluster.wait_equal_books()
-            gavel.stop()
-
-    def test_an_added_participant_votes_only_when_all_nodes_are_upgraded(self):
-        cluster, _, old, _ = self.cluster_with_an_old_follower()
-        fraud = Participant()
-        self.addCleanup(fraud.close)
-        gavel = self.platform(separate=True, coordinators=1, auctions=cluster.urls)
-        coordinator = gavel.processes["coordinator_1"]
-        coordinator.environment["PARTICIPANTS"] += f",fraud={fraud.url}"
-        upgrade(coordinator)
-        self.assert_answer(gavel.call("POST", "/api/auctions", self.body("Lamp", {})), 503)
-        upgrade(old.process)
-        gavel.wait_ready(40)
-        gavel.create()
-        self.assertEqual([vote["action"]["kind"] for vote in fraud.votes()], ["create"])
-
-    def test_ceilings_and_cover_entries_work_beside_an_old_node(self):
-        cluster, leader, _, post = self.cluster_with_an_old_follower()
-        lot = post("/auctions", name="Vase", starting_bid=1, buy_now_price=100)["auction"]
-        purchase = f"/auctions/{lot['id']}/buy_now"
-        self.assert_answer(post_as_house(leader, purchase, {"bidder": "ann", "amount": 99}), 409)
-        post(purchase, bidder="ann", amount=100)
-        lot = post("/auctions", name="Box", starting_bid=1, format="vickrey")["auction"]
-        indexes = [int(post_as_house(leader, f"/auctions/{lot['id']}/bid", {
-            "bidder": "ann", "amount": 5}).headers["gavel-index"]) for _ in range(20)]
-        self.assertGreater(indexes[-1] - indexes[0], 19)
-        post(f"/auctions/{lot['id']}/close")
-        cluster.wait_equal_books()
-
-    def test_a_mark_that_has_paid_the_lot_of_a_sale_stays_until_it_is_taken_back(self):
-        gavel = self.unstarted_platform()
-        gavel.one.executable = self.previous
-        gavel.start()
-
-        def post(path, body=None, **headers):
-            return gavel.call("POST", "/api" + path, body or {}, {**OPERATOR, **headers})
-
-        def invoice():
-            return gavel.call("GET", f"/api/sales/{sale}/invoices/ann", None,
-                              OPERATOR).json["invoice"]
-
-        sale = post("/sales", {"name": "Gala", "currency": "EUR"}).json["sale"]["id"]
-        post(f"/sales/{sale}/open")
-        marks = []
-        for price in (20, 30):
-            lot = post("/auctions", {"sale_id": sale, "name": "Vase", "starting_bid": 1})
-            lot = lot.json["auction"]["id"]
-            gavel.bid(lot, "ann", price)
-            post(f"/auctions/{lot}/close")
-            marks.append({"auctions": [lot], "paid": True})
-            self.assert_answer(post("/settlement", marks[-1], **{"Idempotency-Key": str(price)}),
-                               200)
-
-        upgrade(gavel.one)
-        gavel.wait_ready()
-        self.assert_answer(post("/settlement", marks[0], **{"Idempotency-Key": "20"}), 200,
-                           {"changed": 1})
-        self.assert_answer(post("/settlement", marks[0]), 400)
-        self.assertEqual(invoice()["balance"], 0)
-        self.assert_answer(post(f"/sales/{sale}/payments/{invoice()['payments'][1]['id']}/undo"),
-                           200)
-        self.assertEqual(invoice()["balance"], 30)
-        self.assert_answer(post("/settlement", marks[0] | {"paid": False}), 200)
-        self.assertEqual(invoice()["balance"], 50)
-
-    def test_a_superseded_cluster_continues_only_after_the_upgrade(self):
-        cluster, leader, old, post = self.cluster_with_an_old_follower()
-        lot = post("/auctions", name="Vase", starting_bid=1, duration_seconds=3600)["auction"]
-        token = {"Gavel-Cluster-Token": leader.process.environment["CLUSTER_TOKEN"]}
-        self.assert_answer(leader.call("PUT", "/settings/superseded", {"value": "1"}, token), 200)
-        confirmation = ("/restore/confirm", {"extend_seconds": 600})
-        refusal = post_as_house(leader, *confirmation)
-        self.assert_answer(refusal, 503)
-        self.assertEqual(refusal.json["code"], "not_upgraded")
-        cluster.wait_equal_books()
-
-        upgrade(old.process)
-        wait_for(lambda: post_as_house(leader, *confirmation).status == 200, 30, "it continues")
-        after = post(f"/auctions/{lot['id']}/bid", bidder="ann", amount=5)["auction"]
-        self.assertAlmostEqual(after["closing_time"], lot["closing_time"] + 600, delta=1)
-        cluster.wait_equal_books()
-
-    def test_a_member_that_was_added_by_its_id_returns_without_raft_join(self):
-        cluster = self.unstarted_cluster(1)
-        cluster.nodes[1].process.executable = self.previous
-        [first] = cluster.start().nodes.values()
-        added = cluster.new_node(6, first)
-        added.process.executable = self.previous
-        added.process.environment |= {"JOIN": "", "RAFT_JOIN": "1", "RAFT_NODE_ID": "6",
-                                      "RAFT_PEERS": f"{cluster.peers},6={added.url}"}
-        added.start()
-        wait_for(lambda: first.call("POST", "/raft/members", {"id": 6, "url": added.url}).status
-                 == 200, 30, "the node is added")
-        wait_for(lambda: added.ask("/readyz"), 30, "the node is ready")
-        del added.process.environment["RAFT_JOIN"]
-        for node in (added, first):
-            upgrade(node.process)
-            wait_for(lambda: node.ask("/readyz"), 30, f"node {node.id} is ready")
-        wait_for(lambda: self.create_at(added, "Vase", {}).status == 201, 30, "it passes writes on")
-        cluster.wait_equal_books()
 
 
 class FiveServices(FiveServicesTest):
