@@ -111,8 +111,8 @@ class PrivacySteps(SavedCardSteps, SeatSteps):
         self._with_key(sales[1] + "/close", None, ADMIN)
 
     def _waiting_mails_to_buyers(self) -> None:
-        """For the time after the mail server has gone. One invitation comes with the ticket, and one
-        without. A payment is confirmed."""
+        """For the time after the mail server has gone. One invitation comes with the ticket, and
+        one without. A payment is confirmed."""
         sale = self._hall("Unsent mails")
         before = len(self._waiting_mails())
         for name, fields in (("with", {}), ("without", {"send_ticket": False})):

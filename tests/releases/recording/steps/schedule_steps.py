@@ -1,5 +1,5 @@
-"""The part of the scenario with lots that move after an outage or with their sale, and with a server
-that was superseded."""
+"""The part of the scenario with lots that move after an outage or with their sale, and with a
+server that was superseded."""
 
 from __future__ import annotations
 
