@@ -40,7 +40,8 @@ export async function mailBills(saleId, seen, onRetry) {
   // Each invoice takes a request, so those of a gala exceed the rate limit.
   for (const [done, { bidder }] of bills.filter(getsInvoice).entries()) {
     if (done % PROGRESS_EVERY === 0) {
-      onRetry(texts.importing.progress({ done: formatWhole(done), all: formatWhole(bills.length) }));
+      const counts = { done: formatWhole(done), all: formatWhole(bills.length) };
+      onRetry(texts.importing.progress(counts));
     }
     await patiently(() => (
       changePaper('POST', `${paperPath(saleId, 'invoices', bidder)}/issue`, {}, onRetry)));
