@@ -40,8 +40,8 @@ export async function mailBills(saleId, seen, onRetry) {
   // Each invoice takes a request, so those of a gala exceed the rate limit.
   for (const [done, { bidder }] of bills.filter(getsInvoice).entries()) {
     if (done % PROGRESS_EVERY === 0) {
-      const counts = { done: formatWhole(done), all: formatWhole(bills.length) };
-      onRetry(texts.importing.progress(counts));
+      const all = formatWhole(bills.length);
+      onRetry(texts.importing.progress({ done: formatWhole(done), all }));
     }
     await patiently(() => (
       changePaper('POST', `${paperPath(saleId, 'invoices', bidder)}/issue`, {}, onRetry)));
