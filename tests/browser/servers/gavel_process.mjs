@@ -260,8 +260,9 @@ export async function send(method, url, body, headers = {}) {
 }
 
 // Below the ports that the kernel gives to connections, since one of those could take a port before the
-// server does. Test files that run at the same time begin at different numbers.
-const PORTS = { first: 10_000, count: 20_000 };
+// server does, and above 10080, the highest port that fetch() and browsers refuse. Test files that
+// run at the same time begin at different numbers.
+const PORTS = { first: 10_100, count: 20_000 };
 const PORTS_OF_A_FILE = 50;
 let lastTried = process.pid * PORTS_OF_A_FILE;
 
