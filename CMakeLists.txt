@@ -56,6 +56,13 @@ endif()
 find_program(MOLD mold)
 if(MOLD)
   set(CMAKE_LINKER_TYPE MOLD)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    # Debian 13's mold cannot read the script with which GCC adds libatomic. Gavel does not need
+    # that library. Unlike add_link_options(), these variables also apply to CMake's own checks.
+    foreach(kind EXE SHARED MODULE)
+      string(APPEND CMAKE_${kind}_LINKER_FLAGS " -fno-link-libatomic")
+    endforeach()
+  endif()
 endif()
 
 set(is_release OFF)
