@@ -67,7 +67,7 @@ class PlainBuild(unittest.TestCase):
         results = self.shell("ctest --test-dir build --output-on-failure")
         self.assertNotIn("did not run", results)
         basic = self.shell("sed -n '/^.basic]/,/^.full]/p' tests/tiers/tiers.txt | grep -c ^[a-z]")
-        self.assertIn(f" 0 tests failed out of {basic.strip()}\n", results)
+        self.assertIn(f"100% tests passed out of {basic.strip()}\n", results)
 
         # Configuring also accepts the ordinary browser, which requests icons, too.
         self.shell("apt-get install -qq --no-install-recommends chromium >/dev/null; "
