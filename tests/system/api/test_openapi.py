@@ -28,7 +28,7 @@ from harness.waiting import wait_for
 from harness.webhook_receiver import Receiver
 
 STREAMED = {"snapshot": "Snapshot", "auction": "Auction", "history": "HistoryEvent",
-            "notice": "StreamNotice", "totals": "SaleTotals"}
+            "notice": "StreamNotice", "totals": "SaleTotals", "ping": "Ping"}
 # Properties without an example in these tests: no webhook is off, there are few auctions, no day is over,
 # and no item of a bulk request has a code that old clients do not know. Cluster has the others. Nobody
 # uses a mailed link or a browser, and no peer has a public address.
