@@ -52,6 +52,8 @@ UNANSWERED |= {"Problem.left", "RefusedBid.live"}
 UNANSWERED |= {"CardStatus.superseded", "CardStatus.newer_copy", "Restore.superseded",
                "Restore.listing", "Restore.newer_copy",
                *(f"Restore.newer_copy.{name}" for name in ("time", "entries", "snapshot"))}
+# Bidding is never paused here, and no poll falls behind.
+UNANSWERED |= {"Ping"}
 # The notifier is never down here.
 UNANSWERED |= {"OpenWork.incomplete"}
 # test_outages.py has an outage, and test_publish.py an address in a Wi-Fi.
