@@ -15,4 +15,6 @@ separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_FLAGS}")
 execute_process(COMMAND ${CMAKE_CXX_COMPILER} ${flags} -print-file-name=libstdc++.so
   OUTPUT_VARIABLE library OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
 file(REAL_PATH ${library} library)
-cmake_path(GET library PARENT_PATH CMAKE_BUILD_RPATH)
+cmake_path(GET library PARENT_PATH CMAKE_INSTALL_RPATH)
+# A separate path for the build would end with an empty entry, which means the working directory.
+set(CMAKE_BUILD_WITH_INSTALL_RPATH ON)
