@@ -5,6 +5,13 @@
 # Debian's Python packages belong to this Python, which need not be the first on the PATH.
 find_program(Python3_EXECUTABLE python3 PATHS /usr/bin NO_DEFAULT_PATH)
 
+# CMake also searches its own folder. That of conda-forge has libcurl, OpenSSL and zlib, which would
+# then replace missing packages, and hide the system's libraries when the program starts.
+get_filename_component(cmake_prefix "${CMAKE_ROOT}/../.." ABSOLUTE)
+if(NOT cmake_prefix MATCHES "^/usr(/local)?$")
+  list(REMOVE_ITEM CMAKE_SYSTEM_PREFIX_PATH "${cmake_prefix}")
+endif()
+
 set(missing_packages)
 
 # Sets `found`. KIND says what NAME is: a package of CMake, a module of pkg-config, a library, a program,
@@ -84,6 +91,7 @@ if(GAVEL_TESTS)
     gavel_tests_need(doctest-dev "_test$" CMAKE doctest)
     gavel_tests_need(git "^(architecture_test|scripts_mutants)$" PROGRAM GIT_PROGRAM git)
     gavel_tests_need(tzdata "_test$|${with_servers}" FILES /usr/share/zoneinfo/Europe)
+    gavel_tests_need(ca-certificates "^web_test$" FILES /etc/ssl/certs/ca-certificates.crt)
     gavel_tests_need(openssl ${with_servers} PROGRAM OPENSSL_PROGRAM openssl)
     gavel_tests_need(python3-aiosmtpd ${with_servers} PYTHON aiosmtpd)
     gavel_tests_need(python3-jsonschema ${with_servers} PYTHON jsonschema)

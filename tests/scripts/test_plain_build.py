@@ -60,10 +60,13 @@ class PlainBuild(unittest.TestCase):
                    "make ccache >/dev/null")
         advice = self.shell("cmake -S . -B build", status=1)
         [install] = re.findall(r"apt-get install .*", advice)
+        for package in ("libcurl4-openssl-dev", "libssl-dev"):  # CMake's own folder has these, too
+            self.assertIn(package, install.split())
         self.shell(f"{install} -qq >/dev/null")
 
         self.assertNotIn("Warning", self.shell("cmake -S . -B build"))
         self.shell("cmake --build build -j2")
+        self.shell("cmake --install build --prefix /tmp/gavel; /tmp/gavel/bin/gavel --version")
         results = self.shell("ctest --test-dir build --output-on-failure")
         self.assertNotIn("did not run", results)
         basic = self.shell("sed -n '/^.basic]/,/^.full]/p' tests/tiers/tiers.txt | grep -c ^[a-z]")
