@@ -331,6 +331,7 @@ Task<> WebhookRegistry::begin_timed_numbers() {
     } catch (const HTTPError& error) {
         if (error.status() != 409) throw;  // 409: the setting exists
     }
+    co_await refresh();  // otherwise a page that precedes the entry would cause a second one
 }
 
 Task<> WebhookRegistry::add(Webhook webhook) {
