@@ -28,6 +28,7 @@ from ended_auctions import Catalogue, Connection
 ADMIN_TOKEN = "the operator of this benchmark"
 BULK = 1_000
 GO = "/auction.AuctionGateway"
+CATALOGUE = Catalogue(1)  # equal bids on all lots would compress to almost nothing
 
 
 def read(url: str, body: bytes | None) -> int:
@@ -40,19 +41,17 @@ def read(url: str, body: bytes | None) -> int:
 def create(connection: Connection, lot: dict, bids: int) -> str:
     """The path of a new auction with so many bids."""
     path = f"/api/auctions/{connection.post('/api/auctions', lot)['auction']['id']}"
-    for first in range(0, bids, BULK):
-        offers = [{"bidder": f"Bidder {number % 300}", "amount": 1_000 + number}
-                  for number in range(first, min(bids, first + BULK))]
-        connection.post(f"{path}/bids/bulk", {"bids": offers})
+    offers = CATALOGUE.bids(lot["starting_bid"], bids)
+    while batch := list(itertools.islice(offers, BULK)):
+        connection.post(f"{path}/bids/bulk", {"bids": batch})
     return path
 
 
 def fill(connection: Connection, lots: int, bids: int) -> str:
     """Ended lots with ten bids each. Returns the path of an open one with `bids`."""
-    catalogue = Catalogue(1)
     for _ in range(lots):
-        connection.post(f"{create(connection, catalogue.auction(), 10)}/close", {})
-    return create(connection, catalogue.auction(), bids)
+        connection.post(f"{create(connection, CATALOGUE.auction(), 10)}/close", {})
+    return create(connection, CATALOGUE.auction(), bids)
 
 
 def reads(busy_lot: str) -> list[tuple[str, bytes | None]]:
