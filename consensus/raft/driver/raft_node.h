@@ -23,8 +23,8 @@ namespace gavel::raft {
 
 // The settings of one node (docs/operators/cluster.md). Without `peers` and `join_url` the node
 // starts a cluster of its own, which others can join.
-struct NodeSettings {
-    NodeId id = no_node;                  // no_node: from the data folder or the cluster
+struct NodeSettings {     // NOLINT(clang-analyzer-optin.performance.Padding): ordered by topic
+    NodeId id = no_node;  // no_node: from the data folder or the cluster
     std::map<NodeId, std::string> peers;  // the URLs of the nodes that start the cluster
     std::string join_url;                 // of a node of the cluster to join
     std::string advertised_url;  // the URL of this node; "": the address of its requests and `port`

@@ -174,7 +174,7 @@ bool is_incremental(const Response& response) {
 }
 
 // A port. Handles a request like HTTPConnection.
-class SimListener : public Listener {
+class SimListener final : public Listener {
   public:
     SimListener(SimNetwork& network, std::string machine, SimThread& loop,
                 const ListenOptions& options, const JSONRequestHandler& handler)
@@ -271,7 +271,7 @@ class SimListener : public Listener {
         if (middleware_ != nullptr)
             middleware_->finish(open.exchange, open.request_id, response, now_us);
         if (network_.watch_) {
-            network_.watch_(machine_, handler_, open.call->request.target, response.status,
+            network_.watch_(machine_, handler_, open.call->request, response.status,
                             now_us - open.began_us);
         }
         if (!response.headers.find("Content-Type")) {

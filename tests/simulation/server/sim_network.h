@@ -53,7 +53,7 @@ class SimNetwork {
 
     // Called for each answer, with the time that the service took.
     using Watch = std::function<void(const std::string& machine, const JSONRequestHandler&,
-                                     const std::string& target, int status, std::int64_t us)>;
+                                     const ServiceRequest&, int status, std::int64_t us)>;
     void watch_answers(Watch watch) { watch_ = std::move(watch); }
     void on_message(std::function<void(const std::string&)> trace) { trace_ = std::move(trace); }
 

@@ -23,6 +23,7 @@ constexpr std::int64_t answer_limit_us = 10 * World::second_us;
 // After the faults. A coordinator waits up to 2 s for a participant that does not answer, and then
 // repeats the transaction without it.
 constexpr std::int64_t settled_answer_limit_us = 5 * World::second_us / 2;
+constexpr std::int64_t slow_vote_time_us = 12 * World::second_us;
 constexpr int client_count = 8;
 constexpr int subscriber_count = 3;
 
@@ -203,7 +204,8 @@ World::World(std::uint64_t seed, PlantedBug bug, bool trace)
                               : 0) {
     if (trace_) network_.on_message([this](const std::string& what) { this->trace(what); });
     network_.watch_answers([this](const std::string& machine, const JSONRequestHandler& handler,
-                                  const std::string& target, int status, std::int64_t us) {
+                                  const ServiceRequest& request, int status, std::int64_t us) {
+        const std::string& target = request.target;
         const bool waits_for_events = target.starts_with("/feed");
         if (handler.service() == "auction_service" && us > answer_limit_us && !waits_for_events) {
             report(Check::answered_in_time,
@@ -213,7 +215,9 @@ World::World(std::uint64_t seed, PlantedBug bug, bool trace)
         ++statistics_.checks;
         if (status == 500)
             report(Check::no_internal_error, machine + " answers " + target + " with 500");
-        if (us > settled_answer_limit_us && queue_.now_us() > settled_us && !blocks_leader_) {
+        const bool may_be_transaction = request.method != "GET" && !target.ends_with("/bid");
+        const std::int64_t prompt_from_us = may_be_transaction ? keys_free_us_ : settled_us;
+        if (us > settled_answer_limit_us && queue_.now_us() > prompt_from_us && !blocks_leader_) {
             report(Check::progress, machine + " answers " + target + " after " +
                                         std::to_string(us / 1000) + " ms, after the faults");
         }
@@ -305,6 +309,9 @@ void World::build() {
     const bool votes_are_slow = queue_.happens(0.3);
     has_coordinators_ = !coordinators.empty();
     loses_participant_ = has_coordinators_ && !votes_are_slow;
+    // An added participant doubles the time until a transaction's deadline. If its coordinator has
+    // died, the repetition of its request waits for that deadline.
+    if (votes_are_slow && has_added_participant_) keys_free_us_ += slow_vote_time_us;
     std::vector<std::string> coordinator_urls;
     for (const auto& name : coordinators) coordinator_urls.push_back(url(name + ":9100"));
     shared["COORDINATOR_URL"] = joined(coordinator_urls, ',');
@@ -343,7 +350,8 @@ void World::build() {
     gateways_ = {"g1:8000", "g2:8000"};
     for (const auto& name : coordinators) {
         Node::Environment node = shared;
-        node["TWO_PHASE_TIMEOUT_MS"] = votes_are_slow ? "12000" : "2000";
+        node["TWO_PHASE_TIMEOUT_MS"] =
+            votes_are_slow ? std::to_string(slow_vote_time_us / 1'000) : "2000";
         node["SERVICE"] = "two_phase_coordinator";
         node["COORDINATOR_NAME"] = name;
         node["PARTICIPANTS"] = "auction_service=" + joined(urls, '|') +

@@ -242,6 +242,7 @@ class World {
     std::vector<std::string> gateways_;
     bool has_coordinators_ = false;
     bool loses_participant_ = false;
+    std::int64_t keys_free_us_ = settled_us;       // no key is held by a dead coordinator then
     bool blocks_leader_ = false;                   // from the call of block_leader() on
     std::map<std::string, SimDisk::Copy> copies_;  // older copies of disks, by machine
     Machine operator_machine_{queue_, "operator"};
