@@ -1,11 +1,13 @@
 // A Wi-Fi between two network namespaces: the test's own, with the interface wlan0, and a phone's.
 
+import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { CHROMIUM, launchBrowser } from '../harness/dashboard_page.mjs';
+import { eventually } from '../harness/expect.mjs';
 
 const OWN_NETWORK = ['--net', ...process.getuid() === 0 ? [] : ['--user', '--map-root-user']];
 
@@ -32,6 +34,7 @@ export class Wifi {
     execFileSync('ip', ['link', 'add', 'wlan0', 'type', 'veth', 'peer', 'name', 'eth0', 'netns',
       String(wifi.#phone.pid)]);
     wifi.moveTo(network);
+    await eventually(() => wifi.#assertSettled());
     return wifi;
   }
 
@@ -51,6 +54,17 @@ export class Wifi {
 
   close() {
     this.#phone.kill();
+  }
+
+  // The kernel confirms each link-local IPv6 address a second or two after the link is up. A browser
+  // that already runs would then abort its requests with ERR_NETWORK_CHANGED.
+  #assertSettled() {
+    for (const [prefix, device] of [[[], 'wlan0'], [[this.#namespace], 'eth0']]) {
+      const shown = execFileSync('nsenter', [...prefix, 'ip', 'address', 'show', device],
+        { encoding: 'utf8' });
+      assert.match(shown, /state UP/);
+      assert.doesNotMatch(shown, /tentative/);
+    }
   }
 
   get #namespace() { return `--net=/proc/${this.#phone.pid}/ns/net`; }
