@@ -146,6 +146,8 @@ class Drill(RaftTest):
         load.end()
         before = gavel.settled_history()
         # Nodes that join later begin with a snapshot.
+        for node in cluster.alive():
+            node.wait_snapshot(100)
         for number in (4, 5, 6):
             newcomer = cluster.new_node(number, cluster.wait_leader())
             newcomer.start()

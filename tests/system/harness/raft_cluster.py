@@ -96,6 +96,12 @@ class RaftNode:
     def status(self) -> dict:
         return self.ask("/raft/status") or {}
 
+    def wait_snapshot(self, index: int) -> None:
+        """Waits for a snapshot at this entry or a later one. A node stores it in the background,
+        and until then a follower that is behind gets the entries instead."""
+        wait_for(lambda: self.status().get("snapshot_index", 0) >= index, 30,
+                 f"node {self.id} has a snapshot at entry {index}")
+
     def log(self) -> str:
         return self.process.log()
 

@@ -72,6 +72,8 @@ class OldKeys(RaftTest):
         late.kill()
         with leader.client() as client:
             lot, first = self.place_bids(client, 410)
+        for node in cluster.others(late):
+            node.wait_snapshot(300)
         late.start()
         wait_for(lambda: "restored the state at entry" in late.log(), 20, "it has a snapshot")
         wait_for(lambda: late.call("GET", "/readyz").status == 200, 20, "it has the archive")
