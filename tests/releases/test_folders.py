@@ -97,12 +97,13 @@ class Folder:
     def compare(self, gavel, exchange, is_new_write):
         sent = exchange["request"]
         # After an import the notifier has to attempt the deliveries before it can show them.
-        may_lag = sent["method"] == "GET" and sent["path"].startswith(("/api/webhooks",
-                                                                       "/api/outbox"))
+        # In a folder that has moved, Setup shows a backup once the server has made a new one.
+        may_lag = sent["method"] == "GET" and sent["path"].startswith(
+            ("/api/webhooks", "/api/outbox", "/api/setup"))
         recorded = exchange["response"]
         if may_lag and self.archive.name.startswith(("backup", "export")):
             recorded = with_certain_attempts(recorded)
-        deadline_s = time.monotonic() + limit_s(10)
+        deadline_s = time.monotonic() + limit_s(60 if sent["path"] == "/api/setup" else 10)
         while True:
             found = list(differences(recorded, response_of(send(gavel, sent)),
                                      place_of(sent), is_new_write))

@@ -306,6 +306,7 @@ class OldFiles(Upgrade):
             remove_databases(data, "notices.db")
             gavel.start()
             self.assertEqual(listed(), ids)
+            gavel.stop()  # before the receivers, whose end would break off a delivery
 
     def test_a_copy_of_a_node_can_be_replayed(self):
         with self.open("cluster") as gavel:
