@@ -113,6 +113,7 @@ for (const signal of ['SIGTERM', 'SIGKILL']) {
     const other = await dashboard.openTab('#/history');
     await expectCount(other.historyRows, 6);
 
+    for (const tab of [dashboard, other]) await tab.untilIdle();
     await own.end(signal);
     await expectText(dashboard.connection, 'Reconnecting…');
     await expectText(dashboard.stale,
@@ -156,6 +157,7 @@ scenario('after a restart all bids are listed and a bid during it is not placed'
     await own.placeBid(id, 'bob', 3);
     await expectText(dashboard.price, '$3.00');
     await failed;
+    await dashboard.untilIdle();
     await own.end('SIGKILL');
     await dashboard.page.unroute(list);
     await dashboard.bid(dashboard.sale, 'person', '5');

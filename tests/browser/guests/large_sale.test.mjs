@@ -152,6 +152,7 @@ scenario('hidden tabs share a stream of notices, and are current when they retur
     for (const tab of [dashboard, second]) await hide(tab, false);
     for (const tab of [dashboard, second]) await expectPrice(tab, 0, 20);
     await expectNamed(dashboard, [ids[0], ids[100]]);
+    for (const tab of [dashboard, second]) await tab.untilIdle();
     await gavel.end('SIGTERM');
     await gavel.start();
     await rival.placeBid(ids[0], 21);

@@ -160,7 +160,7 @@ export class DashboardPage {
         || (pathname.includes('/api/') && message.text().startsWith('Failed to load resource'));
       // The page preloads the texts of the browser's language, also if the user has chosen another.
       const isUnused = /\/texts-\S+ was preloaded .* but not used/.test(message.text());
-      if (!ofTheApi && !isUnused) this.problems.push(`console: ${message.text()}`);
+      if (!ofTheApi && !isUnused) this.problems.push(`console: ${message.text()} (${pathname})`);
     });
   }
 
@@ -174,14 +174,15 @@ export class DashboardPage {
     await this.page.locator('#languages option').first().waitFor({ state: 'attached' });
   }
 
-  // Call it before a server's clock advances, since requests that are under way then time out.
+  // Call it before a server ends or its clock advances, since requests that are under way then fail.
   async untilIdle() {
     await this.untilFeaturesLoaded();
     await expectEqual(() => this.unanswered, []);
   }
 
-  setOffline(offline) {
-    return this.#context.setOffline(offline);
+  async setOffline(offline) {
+    if (offline) await this.untilIdle();
+    await this.#context.setOffline(offline);
   }
 
   // Follows a link within the page, and waits until the new view has replaced the previous one.

@@ -74,6 +74,7 @@ scenario('a projector and a guest’s session outlast a crash of the server', as
   await expectText(dashboard.price, '$10.00');
   const projector = await dashboard.openTab('#/screen');
   await expectText(screen(projector), /Vase/);
+  for (const tab of [dashboard, projector]) await tab.untilIdle();
   await gavel.end('SIGKILL');
   await gavel.start();
   await expectText(dashboard.connection, 'Live');
