@@ -16,6 +16,7 @@ let hasStaffTexts = false;
 let failures = 0;
 /** @type {Map<Entry, number>} Imports that failed although the server had the file. */
 const failuresWhileServed = new Map();
+let counting = Promise.resolve(); // the latest call of countIfServed()
 let hasReconnected = false;
 onReconnect(() => {
   hasReconnected = true;
@@ -45,6 +46,7 @@ export async function importEntry(entry) {
  * @returns {Promise<unknown>}
  */
 async function load(entry) {
+  await counting;
   if ((failuresWhileServed.get(entry) ?? 0) >= MOST_FAILURES_WHILE_SERVED) return null;
   // Modules read texts while they load.
   if (entry === 'staff' && !hasStaffTexts) {
@@ -64,7 +66,7 @@ async function load(entry) {
   } catch (error) {
     failures += 1;
     reloadIfGone(path);
-    countIfServed(entry, href, error);
+    counting = countIfServed(entry, href, error);
     return null;
   }
 }

@@ -86,20 +86,26 @@ test('a view with failing requests', async (t) => {
 
 scenario('a module that throws is imported twice, and its error is logged', async (dashboard) => {
   const { page } = dashboard;
+  const slowServer = Promise.withResolvers();
   let imports = 0;
   await dashboard.untilFeaturesLoaded();
-  await page.route('**/assets/staff-*.js*', (route) => {
+  await page.route('**/assets/staff-*.js*', async (route) => {
+    // After a failed import, the page asks whether the server has the file.
     if (route.request().resourceType() === 'script') imports += 1;
-    return route.fulfill({ contentType: 'text/javascript', body: 'throw new Error("planted");' });
+    else await slowServer.promise;
+    await route.fulfill({ contentType: 'text/javascript', body: 'throw new Error("planted");' });
   });
   await dashboard.go('#/sell');
   await expectText(page.getByRole('alert'), /^This page could not be loaded/);
-  for (let pause = 0; pause < 5; pause += 1) {
-    await dashboard.untilIdle();
-    await page.clock.runFor(2_000);
-  }
+  const passPauses = async () => {
+    for (let pause = 0; pause < 4; pause += 1) await page.clock.runFor(2_000);
+  };
+  await passPauses();
+  slowServer.resolve();
+  await eventually(() => assert.match(dashboard.problems.join(), /planted/));
+  await dashboard.untilIdle();
+  await passPauses();
   await dashboard.untilIdle();
   assert.equal(imports, 2);
-  await eventually(() => assert.match(dashboard.problems.join(), /planted/));
   dashboard.problems.length = 0;
 }, { newContext: true, beforeLoad: (page) => page.clock.install() });
