@@ -9,7 +9,7 @@ import { test } from 'node:test';
 import Provider from 'oidc-provider';
 
 import {
-  eventually, expectCount, expectEqual, expectText, expectValue, SLOWNESS,
+  eventually, expectAttribute, expectCount, expectEqual, expectText, expectValue, SLOWNESS,
 } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
 import { Account } from '../houses/account.mjs';
@@ -278,7 +278,16 @@ scenario('the link in a message about a lot signs in and leads to it', async (da
   await button(page, 'Unsubscribe').click();
   await expectText(page.getByRole('status').filter({ hasText: 'no more e-mails' }),
     'You get no more e-mails about lots and events.');
+
+  // What she types before her account has been read stays in the field.
+  const typed = Promise.withResolvers();
+  await page.route('**/api/me', (route) => typed.promise.then(() => route.continue()));
   await dashboard.go('#/account');
+  const email = page.getByRole('textbox', { name: 'E-mail address' });
+  await email.fill('dora@example.net');
+  typed.resolve();
+  await expectAttribute(email, 'placeholder', 'dora@example.org');
+  assert.equal(await email.inputValue(), 'dora@example.net');
   await expectCount(page.getByRole('checkbox', { name: /^E-mail me/, checked: false }), 1);
 }, SITE);
 

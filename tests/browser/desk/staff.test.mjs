@@ -118,9 +118,17 @@ scenario('a refused mail leads to the correction of its address', async (dashboa
   await sellTo([vera], 'Vase');
   await joinAs(dashboard, 'operator', 'Oskar');
   await dashboard.go('#/operators/mails');
+  // The open dialog reads the address again. A slow response must not replace what is typed.
+  const typed = Promise.withResolvers();
+  await page.route(`**/api/accounts?numbers=${vera.number}`, async (route) => {
+    if (await dialog.count() > 0) await typed.promise;
+    await route.continue();
+  });
   await button(rowsOf(dashboard, 'Not sent yet').filter({ hasText: 'Vera' }),
     'Correct the address').click();
   await dialog.getByLabel('E-mail address').fill('vera@example.org');
+  typed.resolve();
+  await dashboard.untilIdle();
   await dashboard.inspect('the correction of an address');
   await button(dialog, 'Correct the address').click();
   await expectCount(status(dashboard, 'The address is corrected'), 1);

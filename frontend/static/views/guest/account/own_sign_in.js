@@ -45,6 +45,7 @@ export class OwnSignIn {
   }
 
   async update() {
+    const shownEmail = this.#email.control.value;
     try {
       const { sign_in: ways, account } = await read('api/me');
       this.#emailForm.root.hidden = !ways.includes('email');
@@ -58,7 +59,9 @@ export class OwnSignIn {
       this.root.hidden = account?.for_bidding === true
         || (this.#emailForm.root.hidden && this.#passkeyForm.root.hidden);
       // Sending an address confirms it, so the guest must type one that the desk has entered.
-      this.#email.control.value = account?.email_from_desk ? '' : account?.email ?? '';
+      const proposed = account?.email_from_desk ? '' : account?.email ?? '';
+      const hasTyped = this.#email.control.value !== shownEmail;
+      if (!hasTyped) this.#email.control.value = proposed;
       this.#email.control.placeholder = account?.email ?? '';
       this.#messages.checked = account?.messages ?? false;
       this.#messages.parentElement.hidden = !account?.email;

@@ -114,13 +114,15 @@ export class EmailFields {
   }
 
   /**
-   * A guest list omits the origin of each address, and may be out of date.
+   * A guest list omits the origin of each address, and may be out of date. What the user types
+   * meanwhile stays.
    * @param {number} number
    */
   async #readAddresses(number) {
+    const shown = this.#main.saved;
     const [account] = await readAccounts([number]);
     if (!account?.email) return;
-    this.#show(this.#main, account);
+    if (this.#main.field.control.value === shown) this.#show(this.#main, account);
     const known = new Set([account.email]);
     for (const other of await readAccounts(account.merged ?? [])) {
       if (!other.email || known.has(other.email)) continue;
