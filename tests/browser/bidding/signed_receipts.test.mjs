@@ -84,7 +84,10 @@ test('a sealed bid has a signed receipt, whose key is on the page and the invoic
 
     // Another device knows neither her amount nor its salt.
     await ann.page.evaluate(() => localStorage.removeItem('gavel.receipts'));
+    const history = Promise.withResolvers(); // its late response must not remove the warning
+    await ann.page.route('**/api/history?*', (route) => history.promise.then(() => route.continue()));
     assert.deepEqual(JSON.parse((await save()).text).openings, []);
+    history.resolve();
     await ann.shows('.table-status', room.texts.receipts.lacksAmounts);
     await expectText(ann.ownBids, /Bought for €10/);
 

@@ -38,10 +38,10 @@ export class BidReceipts {
     this.#shown += OWN_BIDS_SHOWN;
     this.#requestDraw();
   });
-  #trouble = '';
+  #trouble = ''; // with the receipt that was saved last
   #isSought = false; // the address has asked for this part, which is not yet scrolled to
   #loader = new Loader(() => this.#ownBids.update(this.#requestDraw),
-    { onData: () => this.#finish(''), onError: () => this.#finish('') });
+    { onData: () => this.#requestDraw(), onError: () => this.#requestDraw() });
 
   constructor(model, requestDraw) {
     this.#model = model;
@@ -63,6 +63,7 @@ export class BidReceipts {
     this.#isSought = isSought && !isReturn;
     this.#auctionId = query.get('auction');
     this.#shown = OWN_BIDS_SHOWN;
+    this.#trouble = '';
     this.#loader.start();
   }
 
