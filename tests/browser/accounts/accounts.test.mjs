@@ -466,6 +466,7 @@ scenario('operators change limits, suspend, delete and give out new links', asyn
   await expectText(dashboard.statusOf(dialog), 'Saved.');
   await button(dialog, 'Suspend').click();
   await expectCount(button(dialog, 'Activate'), 1);
+  await expectText(dashboard.statusOf(dialog), 'Saved.');
   await button(dialog, 'New link').click();
   const link = await dialog.locator('.new-link p').innerText();
   await dashboard.inspect('a person with a new link');

@@ -129,6 +129,7 @@ scenario('a guest who taps just after she was outbid is asked to press again', a
   const next = dashboard.bidButtons.first();
   await next.tap();
   await expectText(dashboard.standing, /^You lead at \$100/);
+  await expectText(dashboard.bidStatus, /^Accepted/); // the response can follow the event
   const writes = await recordWrites(dashboard);
   await stopClock(dashboard);
   await gavel.placeBid(id, 'bob', 200);

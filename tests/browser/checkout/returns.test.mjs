@@ -48,6 +48,7 @@ for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
     await cleo.part('[name="kind"]').selectOption('discount');
     await cleo.fill({ amount: '82.10' });
     await cleo.confirm(texts.account.save);
+    await cleo.shows('.party-details', room.money(-50)); // the gift's part of it
     const { invoice } = await room.api('GET', path);
     assert.deepEqual(invoice.taxes,
       [{ percent: 0, net: 450, tax: 0 }, { percent: 7, net: 270, tax: 18.9 }]);

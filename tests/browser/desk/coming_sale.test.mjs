@@ -70,6 +70,7 @@ test('a gala in 74 days', async (t) => {
     await otto.go(at(''));
     await otto.chooseMore('Rehearse');
     await otto.confirm('Make the copy');
+    await otto.shows('h2', 'Rehearsal');
     const { sales } = await operator.request('GET', '/api/sales');
     assert.deepEqual(await partiesOf(sales.find(({ rehearsal }) => rehearsal)), real);
     assert.ok(real[0] >= 16);

@@ -113,6 +113,7 @@ test('the schedule of a gala', async (t) => {
     await expectValue(olga.dialog.locator('[name="closes_at"]'), '2033-03-12T22:00');
     await olga.fill({ name: 'Next year' });
     await olga.confirm('Make the copy');
+    await olga.shows('h2', 'Next year');
     const copy = (await api('GET', 'sales')).sales.at(-1);
     const [lot] = (await api('GET', `auctions?sale_id=${copy.id}`)).auctions;
     assert.equal(lot.closing_time, winter('2033-03-12T22:00'));

@@ -35,10 +35,10 @@ export function expectCount(locator, count, withinMs = WITHIN_MS) {
 /**
  * @param {import('playwright-core').Locator} field
  * @param {string} value
- * @param {string} [message]
+ * @param {[string] | []} message assert refuses an undefined one
  */
-export function expectValue(field, value, message) {
-  return eventually(async () => assert.equal(await field.inputValue(), value, message));
+export function expectValue(field, value, ...message) {
+  return eventually(async () => assert.equal(await field.inputValue(), value, ...message));
 }
 
 /**

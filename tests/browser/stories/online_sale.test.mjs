@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { chooseMethod, openBill, PAY, settleOpenBills } from '../harness/checkout_page.mjs';
+import { chooseMethod, openBill, PAY, settleOpenBills, STATUS } from '../harness/checkout_page.mjs';
 import { eventually, expectCount, expectText, expectValue } from '../harness/expect.mjs';
 import { countPages, PHONE } from '../harness/inspection.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
@@ -298,7 +298,8 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await olga.shows('.party-panel', 'Shipping: Postage');
     await chooseMethod(olga.page, 'transfer');
     await olga.part(PAY).click();
-    await eventually(async () => assert.equal((await bill('Bea')).paid, 64));
+    await olga.shows(STATUS, '€64.00 taken from');
+    assert.equal((await bill('Bea')).paid, 64);
     await olga.chooseMore('Refund');
     await expectValue(olga.dialog.getByLabel('Method'), 'transfer');
     await olga.confirm('Cancel');
