@@ -295,6 +295,7 @@ scenario('the other bidders of a sold lot are sold or offered copies', async (ro
   await desk.inspect('copies');
   await desk.press('Sell now: Bob (Paddle 102)');
   await desk.shows('.copy-bidders', 'Sold as lot 1A');
+  await desk.shows('dialog .form-status', 'Sold as lot 1A'); // until then it takes no other press
   await desk.press('Offer: Cy (Paddle 103)');
   await desk.shows('.copy-bidders', 'Offered as lot 1B');
   await desk.page.reload();

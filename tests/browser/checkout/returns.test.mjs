@@ -55,6 +55,7 @@ for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
 
     await cleo.chooseMore(texts.checkout.reissue);
     await cleo.confirm(texts.checkout.reissue);
+    await cleo.shows(STATUS, 'G4');
     await cleo.chooseMore(texts.items.receipt);
     const receipt = [`${texts.items.receipt} G4`, texts.invoice.replaces, 'G3', '3 × Dinner',
       room.money(540), texts.items.withGoods];
