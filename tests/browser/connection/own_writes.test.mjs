@@ -82,6 +82,10 @@ withoutEvents('the lots follow each change of their sale', async (dashboard, gav
   await dashboard.go(`#/auctions/${id}`);
   const time = dashboard.sale.locator('.time-left');
   await expectText(time, 'Not open yet');
+  // The read that follows a write could time out behind the staff's many source files.
+  await page.evaluate(async () => {
+    await (await import('./connection/modules.js')).importEntry('staff');
+  });
   const write = (...values) => page.evaluate(async (all) => (
     (await import('./connection/writes.js')).write(...all)), values);
   for (const [act, words] of [['open', 'No end'], ['pause', 'Paused'], ['resume', 'No end']]) {
