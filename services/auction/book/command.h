@@ -601,7 +601,7 @@ struct Command {
     // From 17 on it is the version of the format (format/version.h).
     static constexpr std::uint8_t current_rules_version = format_version;
     // Those of the previous release. Older nodes are refused, so no new command has older rules.
-    static constexpr std::uint8_t oldest_rules_in_cluster = 35;
+    static constexpr std::uint8_t oldest_rules_in_cluster = 36;
     static constexpr std::uint8_t rules_with_receipts = 4;
     static constexpr std::uint8_t rules_with_conditions = 5;
     static constexpr std::uint8_t rules_with_records = 6;
@@ -647,6 +647,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_archived_raised = 35;
     static constexpr std::uint8_t rules_with_event_ends = 35;  // and guests who are coming
     static constexpr std::uint8_t rules_of_0_8 = 36;           // all that version.h lists for it
+    static constexpr std::uint8_t rules_of_0_9 = 37;           // likewise
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;
