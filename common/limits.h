@@ -91,9 +91,8 @@ inline constexpr std::size_t max_batch_request_bytes = 64 * 1024;  // a larger o
 // A write may take as long as an election (3 s) and the requests after it. Then: 503, or 504 when
 // it may have taken effect.
 inline constexpr std::int64_t cluster_timeout_ms = 8'000;
-inline constexpr std::int64_t cluster_try_timeout_ms = 2'000;  // then another node is asked
-inline constexpr std::int64_t lock_wait_ms = 3'000;  // for the decision of a transaction; then 503
-inline constexpr std::int64_t cluster_write_timeout_ms = lock_wait_ms + 500;  // one try of a write
+inline constexpr std::int64_t cluster_try_timeout_ms = 2'000;    // then another node is asked
+inline constexpr std::int64_t cluster_write_timeout_ms = 3'500;  // one try of a write
 // For requests to a service that itself waits for the cluster.
 inline constexpr std::int64_t behind_cluster_timeout_ms = cluster_timeout_ms + 1'500;
 static_assert(behind_cluster_timeout_ms < response_timeout_ms);

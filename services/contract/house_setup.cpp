@@ -21,7 +21,7 @@ void each_setup_member(auto& state, const auto& visit) {
 }  // namespace
 
 nlohmann::json SetupState::to_json() const {
-    nlohmann::json object{{"can_change", true}};  // release 0.7 requires it
+    nlohmann::json object = nlohmann::json::object();
     each_setup_member(*this, [&](const char* name, const auto& value) { object[name] = value; });
     return object;
 }

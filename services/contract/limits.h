@@ -189,7 +189,6 @@ inline constexpr std::int64_t transaction_keep_us = 24LL * 3600 * 1'000'000;  //
 inline constexpr std::size_t max_decided_transactions = 100'000 / table_divisor;
 inline constexpr std::int64_t max_vote_time_ms = 60'000;            // a longer vote_time_ms: 400
 inline constexpr std::size_t max_transaction_reason_bytes = 1'000;  // a longer reason is truncated
-inline constexpr std::size_t max_waiting_for_locks = 10'000;  // bids on locked auctions; then 503
 
 // ---- Settings in the log --------------------------------------------------------------------
 inline constexpr std::size_t max_settings = 1'000;              // a new setting: 409

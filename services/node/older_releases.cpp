@@ -18,7 +18,7 @@ constexpr std::int64_t refusal_us = 10'000'000;
 
 std::string older_release_refusal(const std::string& process) {
     return process +
-           " runs a release before 0.7, which cannot work together with this one; stop all "
+           " runs a release before 0.8, which cannot work together with this one; stop all "
            "processes, install this release on every machine, and start them again "
            "(docs/operators/upgrading.md)";
 }

@@ -9,7 +9,7 @@ gavel_unit_test(auction_test
     book/key_batches_test.cpp log/auction_house_test.cpp log/event_feed_test.cpp
     log/feed_values_test.cpp lots/auction_handler_test.cpp lots/image_file_test.cpp
     lots/image_library_test.cpp lots/rules_input_test.cpp proofs/proof_answers_test.cpp
-    proofs/receipt_answers_test.cpp transactions/ballots_test.cpp transactions/lock_queue_test.cpp
+    proofs/receipt_answers_test.cpp transactions/ballots_test.cpp
     transactions/transactions_test.cpp
   LINKS gavel_auction gavel_host)
 target_compile_definitions(auction_test PRIVATE

@@ -12,7 +12,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-RELEASE, COMMIT = "0.8", "42106e6cbe2c34982e54b388ff2dfa6c0d430605"
+RELEASE, COMMIT = "0.8", "e056711882012d42c81e8a910039fe721f622de0"
 ROOT = Path(__file__).resolve().parents[2]
 
 

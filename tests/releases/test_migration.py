@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """The upgrade of data of releases 0.1 and 0.2 survives kills and full disks, and completes the
-transactions of 0.1. Files of an unknown version are refused."""
+transactions of 0.1 and 0.7. Files of an unknown version are refused."""
 
 from __future__ import annotations
 
@@ -315,7 +315,7 @@ class OldFiles(Upgrade):
                              set(self.recording["lots"].values()))
 
 
-class Transactions(Upgrade):
+class CutTransaction(Upgrade):
     """The logs are cut within the last close, as if all processes had been killed then."""
 
     def last_close(self):
@@ -342,6 +342,20 @@ class Transactions(Upgrade):
         self.assertEqual(self.read(gavel, path)["auction"]["status"] == "OPEN", state == "ABORT")
         self.assertEqual(send(gavel, request("POST", path + "/close", None, ADMIN)).status, 200)
 
+
+class PreparedTransaction(CutTransaction):
+    release = "0.7"
+
+    def test_a_transaction_that_was_prepared_at_the_stop_is_aborted(self):
+        with self.open("coordinated", 60) as gavel:
+            close, data = self.last_close(), gavel.folder / "data"
+            self.cut_log(data / "auction.db", "payload", close, 1)
+            remove_databases(data, "history.db", "notices.db")
+            gavel.start()
+            self.assert_ends_as(gavel, close, "ABORT")
+
+
+class Transactions(CutTransaction):
     def test_a_cluster_follows_the_decision_in_its_log(self):
         for kept_entries, state in ((1, "ABORT"), (2, "COMMIT")):  # the vote, then the decision
             with self.subTest(state), self.open("cluster", 3_600) as gavel:

@@ -22,8 +22,7 @@ constexpr std::int64_t push_lifetime_seconds = 6 * 3'600;
 
 Response delivery_answer(const char* result, const std::string& reason,
                          nlohmann::json further = nlohmann::json::object()) {
-    // A notifier of release 0.7 requires `encloses`.
-    further.update({{"result", result}, {"reason", reason}, {"encloses", true}});
+    further.update({{"result", result}, {"reason", reason}});
     return JSONResponse(200, further);
 }
 

@@ -282,11 +282,6 @@ Response answer_for(SubmitError refusal) {
             return JSONResponse::unavailable("too many requests are waiting, try again");
         case SubmitError::log_full:
             return JSONResponse::unavailable("there is no room to store this, try again later", 5);
-        case SubmitError::locked: {
-            auto response = JSONResponse::unavailable(row_of(OutcomeCode::locked).text);
-            response.headers.set(final_header, "1");
-            return response;
-        }
         case SubmitError::no_leader:
             return JSONResponse::unavailable("no leader is known at the moment, try again");
         case SubmitError::lost:

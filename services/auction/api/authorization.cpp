@@ -237,7 +237,6 @@ class Authorization {
         relation_to(offer.bidder, "bidder");
     }
     void operator()(AnswerLotOffer& answer) const { check_bidder(Right::bid, answer.bidder); }
-    void operator()(PrepareTransaction& prepare) const { std::visit(*this, prepare.action); }
     // Only other services send all other settings.
     void operator()(const SetSetting& change) const {
         if (change.name == profile_setting) check(Right::operate, Relation::nobody);
@@ -296,6 +295,7 @@ class Authorization {
     void operator()(const RedeemLink&) const {}
 
     // Only other services send these, and the owner of the log.
+    void operator()(const PrepareTransaction&) const {}
     void operator()(const BeginTransaction&) const {}
     void operator()(const CommitTransaction&) const {}
     void operator()(const AbortTransaction&) const {}

@@ -115,10 +115,7 @@ void match_older_fingerprint(Command& command, const AuctionBook& book,
         const auto first = book.first_outcome(*older.idempotency);
         return !first || first->code != OutcomeCode::key_reused;
     };
-    const nlohmann::json& body = request.object();
-    const bool prepares = command.action.is<PrepareTransaction>();
-    const bool is_same = matches(
-        prepares ? body.at("transaction").value("request", nlohmann::json::object()) : body);
+    const bool is_same = matches(request.object());
     // The gateway of that release sent this body with each cancellation.
     if (!is_same && command.action.is<CancelAuction>()) matches({{"bidder", ""}});
     key = std::move(older.idempotency);

@@ -9,7 +9,6 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/tracing/trace.h"
 #include "services/auction/api/answers.h"
-#include "services/auction/api/bids/ceiling.h"
 #include "services/auction/api/bids/secret_bids.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/lots/consignor_fields.h"
@@ -45,10 +44,7 @@ void complete_action(Action& action, AccessMode mode, AuctionHouse& house) {
     if (correct != nullptr && correct->amendment) edit = &*correct->amendment;
     if (edit != nullptr && edit->changes_rules())
         edit->seed = house.host().random_bytes(limits::seed_bytes);
-    auto* create = std::get_if<CreateAuction>(&action);
-    if (auto* prepare = std::get_if<PrepareTransaction>(&action)) {
-        create = std::get_if<CreateAuction>(&prepare->action);
-    }
+    auto* const create = std::get_if<CreateAuction>(&action);
     if (create == nullptr) return;
     create->needs_account = mode == AccessMode::accounts;
     if (!create->rules) return;
@@ -90,8 +86,7 @@ std::optional<RivalBids::Ask> ask_of(const Command& command, const Auction* live
 // True if the right to perform the action depends on what the book knows about the caller or about
 // the auction's owner.
 bool needs_current_book(const Caller& caller, const Action& action) {
-    return caller.credential || action.is<CloseAuction>() || action.is<EditAuction>() ||
-           action.is<PrepareTransaction>();
+    return caller.credential || action.is<CloseAuction>() || action.is<EditAuction>();
 }
 
 // True if the action grants something that would outlast the revocation of the caller's credential.
@@ -209,7 +204,6 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
 void Submitter::admit(Command&& command, Sender&& sender) {
     if (!book().batches_to_search(command).empty()) return search_key(std::move(command), sender);
     if (refuse_if_on_hold(command, sender)) return;
-    if (refuse_if_above_ceiling(command, sender)) return;
     if (answer_if_final(command, sender)) return;
 
     const Auction* const live_lot = live_lot_of(command, book());
@@ -300,10 +294,9 @@ void Submitter::read_keys(const JSONRequest& request, const CallingAccount& call
         read_idempotency(request, command.action, has_account ? command.caller : std::nullopt);
     command.session = read_session(request);
     if (takes_condition(command.action)) command.unchanged_since = read_unchanged_since(request);
-    const bool is_transaction = command.ballot || command.action.is<PrepareTransaction>();
     // A coordinator repeats a request with another transaction id, so the fingerprint must not
     // depend on that id.
-    if (is_transaction && command.session) {
+    if (command.ballot && command.session) {
         command.session->fingerprint = fingerprint_of(command.action);
     }
     match_older_fingerprint(command, book(), request);
@@ -330,15 +323,6 @@ void Submitter::search_key(Command command, const Sender& sender) {
     const SubmitError hold = house_.hold_on(command);
     if (hold == SubmitError::none || book().first_outcome(command)) return false;
     sender.reply(answer_for(hold));
-    return true;
-}
-
-[[gnu::always_inline]] inline bool Submitter::refuse_if_above_ceiling(Command& command,
-                                                                      const Sender& sender) const {
-    if (house_.rules_version() >= Command::rules_of_0_8) return false;
-    const auto refusal = check_and_remove_ceiling(command, book());
-    if (!refusal) return false;
-    sender.reply(for_current_leader(sender.render)(*refusal));
     return true;
 }
 

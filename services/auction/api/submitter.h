@@ -130,8 +130,6 @@ class Submitter {
     void search_key(Command command, const Sender& sender);
     // See AuctionHouse::hold_on(). A repeated request is not held.
     bool refuse_if_on_hold(const Command& command, const Sender& sender) const;
-    // Only while a node runs release 0.7 (bids/ceiling.h); otherwise the book checks the ceiling.
-    bool refuse_if_above_ceiling(Command& command, const Sender& sender) const;
     // Answers a command whose outcome no later entry can change (admission.h).
     bool answer_if_final(const Command& command, const Sender& sender);
     // Makes the bid enter LateBids if it is refused as after the hammer, here or by the book.

@@ -150,9 +150,6 @@ class AuctionBook {
 
     const TransactionTable& transactions() const { return transactions_; }
     bool is_locked(AuctionId id) const { return transactions_.locks(id) != nullptr; }
-    // The transaction that has locked the command's auction or key. Null when there is none, and
-    // for commands that no lock delays: decisions, and commands of the log's owner.
-    const std::string* lock_on(const Command& command) const;
 
     const AccountTable& accounts() const { return accounts_; }
     // What each of these accounts has committed to pay, as far as everybody can know it: maximums

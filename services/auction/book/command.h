@@ -223,7 +223,7 @@ struct BeginTransaction {
     bool operator==(const BeginTransaction&) const = default;
 };
 
-// The vote of the auction service while a node or the coordinator runs release 0.7: the action is
+// The vote of the auction service in the logs of releases up to 0.7: the action is
 // checked and stored, its lot is locked, and it takes effect with CommitTransaction.
 struct PrepareTransaction {
     std::string transaction;  // the coordinator's id; 1 to limits::max_transaction_id_bytes

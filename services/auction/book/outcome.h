@@ -90,7 +90,6 @@ enum class SubmitError : std::uint8_t {
     none,
     overloaded,  // too many commands wait
     log_full,    // no room on disk
-    locked,      // a transaction has locked its auction for too long
     no_leader,   // this process does not own the log
     lost,        // its entry was not applied in time
     old_node,    // a node of the cluster has an older version, which does not know this command

@@ -59,9 +59,7 @@ void log_call(const StripeCall& call) {
 CardModes CardCourier::modes() const {
     if (!is_on()) return {};
     if (settings().is_live()) return {.of_sales = CardMode::live};
-    const auto test_if = [](bool accepts) { return accepts ? CardMode::test : CardMode::off; };
-    return {test_if(settings().has_test_sales),
-            test_if(house_.rules_version() >= Command::rules_of_0_8)};
+    return {settings().has_test_sales ? CardMode::test : CardMode::off, CardMode::test};
 }
 
 bool CardCourier::is_misplaced_test(const Sale* sale) const {

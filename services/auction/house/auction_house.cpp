@@ -30,23 +30,19 @@ AuctionHouse::AuctionHouse(Host& host, Options options,
                            const std::optional<CommandLog::Snapshot>& snapshot)
     : host_(host),
       options_(std::move(options)),
-      clock_(host.loop(), [&host] { return host.wall_clock_us(); }),
-      lock_queue_(host.loop(), live_.book(), [this](Command command, Done done) {
-          submit(std::move(command), std::move(done));
-      }) {
+      clock_(host.loop(), [&host] { return host.wall_clock_us(); }) {
     if (snapshot) take_state(snapshot->state);
     const std::uint64_t snapshot_index = live_.book().last_index();
     if (!options_.events_path.empty()) {
         store_ = std::make_unique<EventStore>(options_.events_path, options_.log_id);
     }
     const auto append = std::bind_front(&AuctionHouse::submit, this);
-    const auto rules = [this] { return rules_version(); };
-    outages_.emplace(OutageWatch::Parts{live_.book(), clock_, append, rules,
+    outages_.emplace(OutageWatch::Parts{live_.book(), clock_, append,
                                         std::bind_front(&AuctionHouse::keep_served, this),
                                         options_.has_own_gateway},
                      store_ ? store_->served_at_start() : ServedTimes(),
                      options_.earlier_served_us);
-    clock_watch_.emplace(ClockWatch::Parts{live_.book(), clock_, *outages_, append, rules});
+    clock_watch_.emplace(ClockWatch::Parts{live_.book(), clock_, *outages_, append});
     if (!store_) {
         feed_ = std::make_unique<EventFeed>(host.loop(), nullptr, nullptr, snapshot_index);
         return;
@@ -127,7 +123,6 @@ void AuctionHouse::owner_changed() {
         owns_log_ = false;
         expiry_.reset();
         cover_.reset();
-        lock_queue_.refuse_all(SubmitError::no_leader);
         return;
     }
     if (owns_log_ && owned_epoch_ == log_->epoch()) return;
@@ -147,26 +142,11 @@ std::uint8_t AuctionHouse::rules_version() const {
         {live_.book().rules_version(), common_rules_, Command::oldest_rules_in_cluster});
 }
 
-// A caller whose coordinator has fallen silent repeats its write at another one. If the first has
-// prepared the transaction, that holds the write's key until its deadline. An abort is always safe:
-// if the commit comes first, the repetition gets its outcome.
-void AuctionHouse::abort_abandoned_try(const Command& prepare) {
-    constexpr std::int64_t abandoned_after_us = 300'000;
-    const TransactionTable& transactions = live_.book().transactions();
-    const std::string* const holder = transactions.holds_key_of(prepare);
-    if (holder == nullptr || transactions.first_outcome(prepare)) return;
-    if (clock_.now_us() - transactions.find(*holder)->began_us < abandoned_after_us) return;
-    submit({.action = AbortTransaction{*holder, "its caller has repeated it"}},
-           [](SubmitError, const Outcome*) {});  // after a refusal, the deadline ends it
-}
-
 void AuctionHouse::submit(Command command, Done done) {
     if (owns_log_ && !note_service()) return done(refusal_of(log_->append_error()), nullptr);
-    if (command.action.is<PrepareTransaction>() && owns_log_) abort_abandoned_try(command);
-    if (owns_log_ && lock_queue_.keep_if_locked(command, done)) return;
     command.rules_version = rules_version();
     if (command.rules_version < format_version &&
-        (command.ballot || first_rules_version(command.action) > command.rules_version)) {
+        first_rules_version(command.action) > command.rules_version) {
         done(SubmitError::old_node, nullptr);
         return;
     }
@@ -381,7 +361,6 @@ void AuctionHouse::apply(const std::vector<LogEntry>& entries) {
             submission->done(SubmitError::none, &submission->outcome);
         }
     }
-    lock_queue_.resubmit_unlocked();
     watch_time();
 }
 
@@ -430,14 +409,8 @@ void AuctionHouse::apply_command(const LogEntry& entry, std::unique_ptr<Submissi
         outcome.code == OutcomeCode::accepted && !outages_->is_giving_back()) {
         clock_watch_->settle_dispute("the operator has extended the auctions");
     }
-    const bool is_locked =
-        outcome.code == OutcomeCode::locked || outcome.code == OutcomeCode::in_transaction;
-    if (is_locked) {
-        lock_queue_.keep(std::move(own->command), std::move(own->done));
-    } else {
-        own->outcome = std::move(outcome);
-        applied_.push_back(std::move(own));
-    }
+    own->outcome = std::move(outcome);
+    applied_.push_back(std::move(own));
 }
 
 // An owner that has not caught up does not know yet which auctions have ended.

@@ -26,7 +26,6 @@
 #include "services/auction/house/expiry_watch.h"
 #include "services/auction/house/feed_backfill.h"
 #include "services/auction/house/live_book.h"
-#include "services/auction/house/lock_queue.h"
 #include "services/auction/house/outage_watch.h"
 #include "services/auction/house/repository_state.h"
 
@@ -46,9 +45,7 @@ namespace gavel::auction {
 //   times are log time, which never goes back.
 // - A caller gets an outcome only when the command is durable: no acknowledged write is lost.
 // - `done` is called exactly once, unless the house is destroyed before. A command waits at most
-//   limits::lock_wait_ms for a transaction that locks its auction or key, and then at most
-//   limits::command_timeout_ms for the log. If another transaction locks the auction meanwhile,
-//   both waits begin again, as often as that happens.
+//   limits::command_timeout_ms for the log.
 // - After SubmitError::lost the command may still take effect. After every other refusal it never
 //   does.
 // - A command whose idempotency key or session serial is known gets the first outcome, and does
@@ -90,8 +87,7 @@ class AuctionHouse : public StateMachine {
     // outlive the house, whose threads read it.
     void follow(CommandLog& log) { log_ = &log; }
 
-    // Appends the command, or keeps it while a transaction locks its auction or key. An immediate
-    // refusal calls `done` before submit() returns.
+    // Appends the command. An immediate refusal calls `done` before submit() returns.
     void submit(Command command, Done done);
 
     // Reads auctions that have left the book. Runs `read` on another thread, and passes its
@@ -188,7 +184,6 @@ class AuctionHouse : public StateMachine {
     };
 
     static SubmitError refusal_of(AppendError refusal);
-    void abort_abandoned_try(const Command& prepare);
     void search_and_submit(Command command, const Done& done);
     void recall_and_submit(SaleId sale, Command command, const Done& done);
     void watch_deadlines();
@@ -256,7 +251,6 @@ class AuctionHouse : public StateMachine {
     std::deque<Pending> pending_;
     TimerId deadline_timer_;
     std::vector<std::unique_ptr<Submission>> applied_;
-    LockQueue lock_queue_;
 
     // These are last, so that they end before the threads do.
     Lifetime lifetime_;

@@ -110,8 +110,7 @@ std::optional<SetClockOffset> ClockWatch::correction_for(std::int64_t offset_us)
     const bool is_confirmed =
         disputed_us() != 0 || clock.difference()->lasted_us >= limits::clock_probation_us;
     if (!is_confirmed) return std::nullopt;
-    correction.is_outage =
-        step_us >= limits::least_outage_us && parts_.rules_version() >= Command::rules_of_0_8;
+    correction.is_outage = step_us >= limits::least_outage_us;
     return correction;
 }
 

@@ -28,7 +28,6 @@ class ClockWatch {
         LogClock& clock;
         OutageWatch& outages;
         std::function<void(Command, Done)> submit;
-        std::function<std::uint8_t()> rules_version;
     };
     explicit ClockWatch(Parts parts) : parts_(std::move(parts)) {}
 

@@ -73,10 +73,6 @@ void OutageWatch::give_back(const GiveTimeBack& outage, const ServedTimes& then)
     const std::int64_t lost_us =
         then.direct_us -
         (outage.gateway_since_us != 0 ? outage.gateway_since_us : outage.direct_since_us);
-    Action action = outage;
-    if (parts_.rules_version() < Command::rules_of_0_8) {
-        action = ExtendAuctions{time_given_back_us(lost_us) / 1'000'000};
-    }
     is_giving_back_ = true;
     const auto finish = [this, then, lost_us](SubmitError, const Outcome* outcome) {
         is_giving_back_ = false;
@@ -89,7 +85,7 @@ void OutageWatch::give_back(const GiveTimeBack& outage, const ServedTimes& then)
                 "not go on",
                 lost_us / 1'000'000, outcome->affected);
     };
-    parts_.submit({.action = std::move(action)}, lifetime_.guard(finish));
+    parts_.submit({.action = outage}, lifetime_.guard(finish));
 }
 
 void OutageWatch::advance(const ServedTimes& times) {

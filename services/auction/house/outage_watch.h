@@ -25,7 +25,6 @@ class OutageWatch {
         const AuctionBook& book;
         const LogClock& clock;
         std::function<void(Command, Done)> submit;
-        std::function<std::uint8_t()> rules_version;
         // Stores the times for the next process. It may fail.
         std::function<void(const ServedTimes&)> keep;
         // This process has a gateway, which therefore need not report.

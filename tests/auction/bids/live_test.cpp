@@ -189,7 +189,6 @@ TEST_CASE("live: timed lots do not end before their sale opens, or while one of 
     const AuctionId first = b.done(lot_of(b.sale_id));
     const AuctionId locked = b.done(lot_of(b.sale_id));
     b.apply({.action = PrepareTransaction{"t", CloseAuction{locked}, vote_time_us}});
-    CHECK(b.book.lock_on(end_timed_lots(b.sale_id)) != nullptr);
     CHECK(b.code(end_timed_lots(b.sale_id)) == OutcomeCode::in_transaction);
     CHECK(b.at(first).status == AuctionStatus::open);
 }
@@ -202,7 +201,6 @@ TEST_CASE("live: acts wait for a transaction that closes a lot") {
     const Command undo = b.act({LiveAct::undo});
     b.id = b.add_live();
     for (const Command& command : {undo, b.act({LiveAct::open})}) {
-        CHECK(b.book.lock_on(command) != nullptr);
         CHECK(b.code(command) == OutcomeCode::in_transaction);
     }
 }

@@ -102,11 +102,9 @@ TEST_CASE("a caller gets the outcome once the command is durable and applied") {
 TEST_CASE("a command uses the newest rules that all nodes know") {
     Owner o;
     const auto rules_of_last = [&o] { return decode(o.log.records.back()).rules_version; };
-    const Command new_action{.action = GiveTimeBack()};
     o.house->set_common_rules(Command::oldest_rules_in_cluster);
     o.make();
     CHECK(rules_of_last() == Command::oldest_rules_in_cluster);
-    CHECK(o.submit(new_action)->at(0).refusal == SubmitError::old_node);
 
     o.house->set_common_rules(Command::current_rules_version);
     o.make();
@@ -129,6 +127,30 @@ TEST_CASE("an owner gives the book of an older release a newer format before it 
     CHECK(o.house->is_current());
     CHECK(o.book().rules_version() == Command::current_rules_version);
     CHECK(o.book().auctions().size() == 1);
+}
+
+TEST_CASE("an owner decides a transaction that release 0.7 has left prepared") {
+    constexpr std::uint8_t rules_of_0_7 = 35;
+    Owner o(start_us, 0, Owner::Start::later);
+    TimedBook older;
+    const AuctionId id = older.apply(under(rules_of_0_7, create("Lamp", 50))).outcome.auction_id;
+    Command prepare = prepare_close("t", id);
+    std::get<PrepareTransaction>(prepare.action).vote_time_us = 2 * second_us;
+    older.apply(under(rules_of_0_7, prepare));
+    o.log.attach(*o.house);
+    o.log.restore(older.book.last_index(), older.book.serialize());
+    o.log.own(1);
+    o.log.apply();
+    const auto code_of_bid = [&] {
+        const auto answers = o.submit(bid(id, "ann", 60));
+        o.apply();
+        return answers->at(0).outcome->code;
+    };
+    CHECK(code_of_bid() == OutcomeCode::locked);
+
+    o.pass_s(3);
+    CHECK(o.book().transactions().find("t")->state == TransactionTable::State::aborted);
+    CHECK(code_of_bid() == OutcomeCode::accepted);
 }
 
 TEST_CASE("a command has the time at which it was appended, which does not go back") {
@@ -517,18 +539,6 @@ TEST_CASE("an owner that has lost its majority ends no lot, also before it notic
     o.log.continue_ownership();
     o.apply();
     CHECK(o.left_s(id) == 120);
-}
-
-TEST_CASE("while a node knows only format 35, an outage extends all lots") {
-    Owner o;
-    o.house->set_common_rules(Command::rules_of_0_8 - 1);
-    const AuctionId id = o.make(30);
-    o.log.lose_ownership();
-    o.scheduler.advance_ms(200'000);
-    o.log.own(2);
-    o.apply();
-    o.apply();
-    CHECK(o.left_s(id) == 200);
 }
 
 TEST_CASE("without a gateway only anonymous lots without rules end, and the others get the time") {

@@ -243,7 +243,6 @@ TEST_CASE("an edit waits for the decision of the transaction that has locked the
     const AuctionId id = b.make("Lamp", 50, 60);
     b.apply(prepare_close("t", id));
     const Command later = edit(id, new_end(start_us + 600 * second_us));
-    CHECK(b.book.lock_on(later) != nullptr);
     CHECK(code_of(b.apply(later)) == OutcomeCode::in_transaction);
     b.apply(abort("t"));
     CHECK(code_of(b.apply(later)) == OutcomeCode::accepted);

@@ -272,7 +272,6 @@ TEST_CASE("sales: a close waits for a transaction that has locked one of the lot
     b.apply(prepare_close("t", b.done(lot_of(sale))));
     CHECK(b.code(steer(sale, SaleStep::close)) == OutcomeCode::in_transaction);
     CHECK(b.at(free).status == AuctionStatus::open);
-    CHECK(*b.book.lock_on(steer(sale, SaleStep::close)) == "t");
     b.apply(commit("t"));
     b.done(steer(sale, SaleStep::close));
     b.check_proofs();

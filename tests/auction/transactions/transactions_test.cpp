@@ -173,16 +173,10 @@ TEST_CASE("an auction is in one transaction at a time, and a second one is repea
     TimedBook b;
     const auto id = b.make("Lamp", 50);
     b.apply(prepare_close("t-1", id));
-    for (const auto& command : {prepare_close("t-2", id), close(id), bid(id, "ann", 60)}) {
-        REQUIRE(b.book.lock_on(command) != nullptr);
-        CHECK(*b.book.lock_on(command) == "t-1");
-    }
-    CHECK(b.book.lock_on(commit("t-1")) == nullptr);
-    CHECK(b.book.lock_on(prepare_close("t-1", id)) == nullptr);  // it is repeated
+    CHECK(b.apply(bid(id, "ann", 60)).outcome.code == Code::locked);
     CHECK(b.apply(prepare_close("t-2", id)).outcome.code == Code::in_transaction);
     CHECK(b.apply(close(id)).outcome.code == Code::in_transaction);
     b.apply(abort("t-1"));
-    CHECK(b.book.lock_on(close(id)) == nullptr);
     CHECK(b.apply(prepare_close("t-2", id)).outcome.code == Code::prepared);
 }
 
@@ -448,11 +442,10 @@ TEST_CASE("a key or serial belongs to its transaction until the decision") {
         };
         b.apply(keyed(prepare_create("t-1", "Lamp", 50)));
         for (const auto& command : {create("Lamp", 50), prepare_create("t-2", "Lamp", 50)}) {
-            REQUIRE(b.book.lock_on(keyed(command)) != nullptr);
             CHECK(b.apply(keyed(command)).outcome.code == Code::in_transaction);
         }
         const AuctionBook stored = AuctionBook::deserialize(b.book.serialize());
-        CHECK(stored.lock_on(keyed(create("Lamp", 50))) != nullptr);
+        CHECK(stored.transactions().holds_key_of(keyed(create("Lamp", 50))) != nullptr);
         const auto made = b.apply(commit("t-1")).outcome;
         CHECK(b.apply(keyed(create("Lamp", 50))).outcome == made);
         CHECK(b.apply(keyed(prepare_create("t-2", "Lamp", 50))).outcome == made);

@@ -14,6 +14,7 @@
 #include "common/base/money.h"
 #include "services/auction/proofs/proof_check.h"
 #include "tests/simulation/server/clients.h"
+#include "tests/simulation/server/fraud_check.h"
 #include "tests/simulation/server/people_checks.h"
 
 namespace gavel::server_simulation {
@@ -509,7 +510,8 @@ void check_abandoned_transaction(World& world) {
                            {"kind", "create"},
                            {"request", {{"name", "Abandoned"}, {"starting_bid", 1}}},
                            {"vote_time_ms", vote_time_ms},
-                           {"participants", {"auction_service"}}};
+                           {"needs_action", true},
+                           {"participants", {"auction_service", FraudCheck::name}}};
     const std::string body = json_text(json{{"transaction", transaction}});
     for (const std::string& node : world.auction_nodes()) {
         const auto vote = world.call(node, {"POST", "/two_phase/vote_request", body});

@@ -117,7 +117,6 @@ std::unique_ptr<Write> Client::make_write() {
     auto& auction = known[known.size() - 1 - static_cast<std::size_t>(queue.random(in_use))];
     write->auction_id = auction.id;
     write->target = "/api/auctions/" + auction.id;
-    // A close by a coordinator of release 0.7 locks its auction.
     if (queue.happens(needs_coordinators(world_.bug()) ? 0.15 : 0.04)) {
         // An account can close only its own auctions.
         if (account_ != nullptr && !own_auction_.empty()) write->auction_id = own_auction_;
@@ -164,9 +163,7 @@ void Client::begin_write() {
     }
     writes_.push_back(make_write());
     current_ = writes_.back().get();
-    const bool needs_condition = world_.bug() == PlantedBug::lock_forgets_condition;
-    const bool conditional = current_->kind != Write::Kind::create &&
-                             world_.queue().happens(needs_condition ? 0.5 : 0.15);
+    const bool conditional = current_->kind != Write::Kind::create && world_.queue().happens(0.15);
     if (conditional) {
         read_then_write(*current_);
     } else {

@@ -76,11 +76,7 @@ constexpr std::string_view bug_names[] = {
     "outages_end_lots",
     "steps_end_lots",
     "condition_before_key",
-    "lock_forgets_condition",
-    "lock_outlives_deadline",
-    "key_is_free_until_commit",
-    "late_commit_succeeds",
-    "locks_are_waited_out",
+    "pending_outlives_deadline",
     "suspensions_come_late",
     "wins_are_free",
     "snapshots_lack_credentials",
@@ -149,19 +145,12 @@ bool needs_accounts(PlantedBug bug) {
 }
 
 bool needs_coordinators(PlantedBug bug) {
-    return needs_prepares(bug) || needs_added_participant(bug) ||
+    return bug == PlantedBug::pending_outlives_deadline || needs_added_participant(bug) ||
            bug == PlantedBug::needs_every_participant;
 }
 
 bool needs_added_participant(PlantedBug bug) {
     return bug == PlantedBug::edits_need_no_vote || bug == PlantedBug::abort_is_sent_once;
-}
-
-bool needs_prepares(PlantedBug bug) {
-    using Bug = PlantedBug;
-    return bug == Bug::lock_forgets_condition || bug == Bug::lock_outlives_deadline ||
-           bug == Bug::key_is_free_until_commit || bug == Bug::late_commit_succeeds ||
-           bug == Bug::locks_are_waited_out;
 }
 
 bool needs_restores(PlantedBug bug) {
@@ -220,13 +209,8 @@ bool breaks(PlantedBug bug, Check check) {
         case PlantedBug::stamps_by_wall_clock: return check == Check::ends_on_time;
         case PlantedBug::condition_before_key:
             return check == Check::first_outcome || check == Check::refusals_are_final;
-        case PlantedBug::lock_forgets_condition: return check == Check::conditions_hold;
-        case PlantedBug::lock_outlives_deadline:
-            return check == Check::progress || check == Check::ends_on_time;
-        case PlantedBug::key_is_free_until_commit: return check == Check::writes_take_effect;
-        case PlantedBug::late_commit_succeeds: return check == Check::writes_take_effect;
-        case PlantedBug::waits_for_lost_entry:
-        case PlantedBug::locks_are_waited_out: return check == Check::answered_in_time;
+        case PlantedBug::pending_outlives_deadline: return check == Check::progress;
+        case PlantedBug::waits_for_lost_entry: return check == Check::answered_in_time;
         case PlantedBug::suspensions_come_late: return check == Check::pauses_hold;
         case PlantedBug::wins_are_free:
             return check == Check::limits_hold || check == Check::accounts_are_kept;

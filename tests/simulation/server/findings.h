@@ -76,20 +76,15 @@ enum class PlantedBug : std::uint8_t {
     dropped_revocation,    // the revocation of a credential is lost: pauses_hold, accounts_are_kept
     forgotten_limit,       // accounts are created without their limits: limits_hold
     // In the auction service:
-    waits_for_lost_entry,    // the owner waits for an entry that was replaced: answered_in_time
-    stamps_by_wall_clock,    // the leader's wall clock decides when auctions end: ends_on_time
-    outages_end_lots,        // no time is given back: ends_on_time
-    steps_end_lots,          // a step of the clock is followed at once: ends_on_time
-    condition_before_key,    // a repeated request fails because of its own change: first_outcome
-                             // or writes_take_effect
-    lock_forgets_condition,  // a conditional bid waits, and is then unconditional: conditions_hold
-    lock_outlives_deadline,  // a transaction without a decision is never aborted: progress or
-                             // ends_on_time
-    key_is_free_until_commit,  // a key may be used twice before the decision: writes_take_effect
-    late_commit_succeeds,      // a close committed too late changes nothing: writes_take_effect
-    locks_are_waited_out,      // a command waits for a lock as long as it lasts: answered_in_time
-    suspensions_come_late,     // a bid under way counts after the suspension: pauses_hold
-    wins_are_free,             // a win does not count for the limit: limits_hold, accounts_are_kept
+    waits_for_lost_entry,       // the owner waits for an entry that was replaced: answered_in_time
+    stamps_by_wall_clock,       // the leader's wall clock decides when auctions end: ends_on_time
+    outages_end_lots,           // no time is given back: ends_on_time
+    steps_end_lots,             // a step of the clock is followed at once: ends_on_time
+    condition_before_key,       // a repeated request fails because of its own change: first_outcome
+                                // or writes_take_effect
+    pending_outlives_deadline,  // a transaction without a decision is never aborted: progress
+    suspensions_come_late,      // a bid under way counts after the suspension: pauses_hold
+    wins_are_free,  // a win does not count for the limit: limits_hold, accounts_are_kept
     snapshots_lack_credentials,  // accounts_are_kept, equal_books or progress
     snapshots_lack_images,       // equal_books
     records_lack_donors,         // records_are_whole
@@ -149,8 +144,7 @@ PlantedBug bug_named(std::string_view name);
 // The bug can occur only in a world with accounts, or with coordinators of two-phase commit.
 bool needs_accounts(PlantedBug bug);
 bool needs_coordinators(PlantedBug bug);
-// The same for coordinators of release 0.7, and for an added participant.
-bool needs_prepares(PlantedBug bug);
+// The same for an added participant.
 bool needs_added_participant(PlantedBug bug);
 // The same for restores, for sales, for a live sale, and for a log in a database.
 bool needs_restores(PlantedBug bug);

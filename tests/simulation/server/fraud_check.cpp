@@ -19,30 +19,7 @@ bool is_fraud(const std::string& subject) {
     return is_of_client && fnv1a(subject) % 6 == 0;
 }
 
-class OlderCoordinatorClient : public ServiceClient {
-  public:
-    explicit OlderCoordinatorClient(std::unique_ptr<ServiceClient> client)
-        : client_(std::move(client)) {}
-
-    // The length stays, because the body may be a batch.
-    void send(ServiceRequest request, Callback callback) override {
-        constexpr std::string_view member = "takes_ballot";
-        for (auto at = request.body.find(member); at != std::string::npos;
-             at = request.body.find(member, at)) {
-            request.body[at] = '_';
-        }
-        client_->send(std::move(request), std::move(callback));
-    }
-
-  private:
-    const std::unique_ptr<ServiceClient> client_;
-};
-
 }  // namespace
-
-std::unique_ptr<ServiceClient> as_of_release_0_7(std::unique_ptr<ServiceClient> client) {
-    return std::make_unique<OlderCoordinatorClient>(std::move(client));
-}
 
 FraudCheck::FraudCheck(World& world)
     : JSONRequestHandler(name),

@@ -54,8 +54,4 @@ class FraudCheck : public JSONRequestHandler {
     bool refuses_decisions_ = false;
 };
 
-// Makes the vote requests of a coordinator look like those of release 0.7, so that the auction
-// service answers them with a prepare.
-std::unique_ptr<ServiceClient> as_of_release_0_7(std::unique_ptr<ServiceClient> client);
-
 }  // namespace gavel::server_simulation

@@ -22,8 +22,6 @@ struct Machine {
     std::int64_t wall_clock_step_us = 0;  // see TimeFaults
     std::int64_t boot_us = 1'000'000;     // the steady clock at the true time 0
     double steady_rate = 1;
-    // Null, or wraps each client of the process.
-    std::unique_ptr<ServiceClient> (*wrap_client)(std::unique_ptr<ServiceClient>) = nullptr;
 };
 
 // The loop of a process. It is destroyed after everything that uses it.
@@ -83,9 +81,7 @@ class SimHost : public Host {
     void write_private_file(const std::string&, const std::string&) override {}
     void remove_file(const std::string&) override {}
     std::unique_ptr<ServiceClient> connect(const ServiceURL& url) override {
-        auto client = network_.connect(machine_.name, loop_.thread(), url);
-        if (machine_.wrap_client == nullptr) return client;
-        return machine_.wrap_client(std::move(client));
+        return network_.connect(machine_.name, loop_.thread(), url);
     }
     std::unique_ptr<Listener> listen(const ListenOptions& options,
                                      const JSONRequestHandler& handler) override {

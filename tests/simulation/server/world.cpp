@@ -197,11 +197,7 @@ World::World(std::uint64_t seed, PlantedBug bug, bool trace)
                         (bug == PlantedBug::none && seed % 3 == 0)),
       restores_backups_(needs_restores(bug) || (bug == PlantedBug::none && seed % 3 == 1)),
       has_added_participant_(needs_added_participant(bug) ||
-                             (bug == PlantedBug::none && seed % 11 == 7)),
-      older_coordinators_(needs_prepares(bug) ? 2
-                          : bug == PlantedBug::none && !has_added_participant_ && seed % 4 == 1
-                              ? 1
-                              : 0) {
+                             (bug == PlantedBug::none && seed % 11 == 7)) {
     if (trace_) network_.on_message([this](const std::string& what) { this->trace(what); });
     network_.watch_answers([this](const std::string& machine, const JSONRequestHandler& handler,
                                   const ServiceRequest& request, int status, std::int64_t us) {
@@ -361,9 +357,6 @@ void World::build() {
             node["PARTICIPANTS"] += std::string(",") + FraudCheck::name + '=' + FraudCheck::url;
         }
         add_node(name, node);
-        if (name.back() - '0' <= older_coordinators_) {
-            nodes_.back()->machine().wrap_client = as_of_release_0_7;
-        }
     }
     for (int i = 1; i <= client_count; ++i) clients_.push_back(std::make_unique<Client>(*this, i));
     for (int i = 1; i <= subscriber_count; ++i) {

@@ -230,7 +230,6 @@ class World {
     const bool replaces_cluster_;
     const bool restores_backups_;
     const bool has_added_participant_;
-    const int older_coordinators_;  // how many of them behave as in release 0.7
     SimMailServer mail_server_{*this};
     SimStripe stripe_{*this};
     SimThread script_{queue_};

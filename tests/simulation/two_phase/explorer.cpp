@@ -78,13 +78,11 @@ std::vector<Scenario> Scenario::all() {
     // The small ones come first, because the search for a known bug ends at the first failure.
     return {
         {"three participants", 3, 1, false, false, 1, 2},
-        {"one round: three participants", 3, 1, false, false, 1, 2, Vote::memory},
-        {"one round: an edit during a close", 2, 1, false, false, 1, 2, Vote::memory, true},
+        {"an edit during a close", 2, 1, false, false, 1, 2, Vote::memory, true},
         {"an added participant", 3, 1, false, false, 1, 2, Vote::begin},
-        {"a request repeated at another coordinator", 2, 2, true, true, 2, 1},
-        {"one round: a repeated request", 2, 2, true, true, 2, 0, Vote::memory},
+        {"a request repeated at another coordinator", 2, 2, true, true, 2, 0},
         {"an added participant, and a repeated request", 2, 1, true, true, 2, 0, Vote::begin},
-        {"two requests close one auction", 2, 2, false, false, 2, 1},
+        {"two requests close one auction", 2, 2, false, false, 2, 0},
     };
 }
 
@@ -200,8 +198,7 @@ void Explorer::apply(const Event& event, State& state) {
     if (event.action != Action::lose && message.to == record_owner) {
         if (event.action == Action::refuse) return;  // the vote follows from the book
         std::uint8_t& ballot = state.ballots.at(request_of(message));
-        if (message.type == MessageType::vote_request && ballot == 0 &&
-            scenario_.vote != Scenario::Vote::prepare) {
+        if (message.type == MessageType::vote_request && ballot == 0) {
             ballot = static_cast<std::uint8_t>(1 + 2 * state.time + (is_edited(state) ? 1 : 0));
         }
         const Step& step = book_step(event, state.book, state.time, ballot);
@@ -282,10 +279,10 @@ const Explorer::Step& Explorer::book_step(const Event& event, Number node, std::
     } else {
         const Message& message = packets_.at(event.packet).message;
         Packet packet;
-        packet.message = ballot != 0 && message.type != MessageType::finished
-                             ? ask_with_ballot(book, message, time, ballot)
-                             : ask_book(book, message, time);
-        if (!packet.message.to.empty()) made.sent.push_back(number_of(std::move(packet)));
+        packet.message = message.type == MessageType::finished
+                             ? finish(book, message, time)
+                             : ask_with_ballot(book, message, time, ballot);
+        made.sent.push_back(number_of(std::move(packet)));
     }
     made.node = number_of(book);
     return steps_.emplace(key, std::move(made)).first->second;
@@ -305,41 +302,15 @@ const Explorer::Step& Explorer::participant_step(const Event& event) {
     return steps_.emplace(key, Step{0, {number_of(std::move(answer))}}).first->second;
 }
 
-// The answer of the record owner. It has no receiver when the command waits for a lock; the request
-// is delivered again later.
-Message Explorer::ask_book(AuctionBook& book, const Message& message, std::uint8_t time) const {
-    Command command = stamped(auction::CommitTransaction{message.id}, time);
-    if (message.type == MessageType::vote_request) {
-        auction::PrepareTransaction prepare{message.id, auction::CloseAuction{auction_}};
-        if (scenario_.creates) prepare.action = new_auction();
-        prepare.vote_time_us = time_step_us / 2;
-        prepare.participants = participants_;
-        command.action = prepare;
-        const std::string key = scenario_.one_key ? "k" : message.id;
-        command.idempotency = auction::IdempotencyKey{"", key, 1};
-    } else if (message.type == MessageType::global_abort) {
-        command.action = auction::AbortTransaction{message.id};
-    } else if (message.type == MessageType::finished) {
-        command.action =
-            auction::FinishTransaction{message.id, {message.names.begin(), message.names.end()}};
-    }
-    const auto outcome = book.apply(command, book.last_index() + 1).outcome;
+Message Explorer::finish(AuctionBook& book, const Message& message, std::uint8_t time) {
+    const auction::FinishTransaction finish{message.id,
+                                            {message.names.begin(), message.names.end()}};
+    book.apply(stamped(finish, time), book.last_index() + 1);
     Message answer;
-    if (outcome.code == OutcomeCode::in_transaction) return answer;
+    answer.type = MessageType::acknowledgement;
     answer.from = record_owner;
     answer.to = message.from;
     answer.id = message.id;
-    switch (message.type) {
-        case MessageType::vote_request:
-            answer.type = outcome.code == OutcomeCode::prepared ? MessageType::vote_commit
-                                                                : MessageType::vote_abort;
-            break;
-        case MessageType::global_commit:
-            answer.type = outcome.code == OutcomeCode::accepted ? MessageType::acknowledgement
-                                                                : MessageType::global_abort;
-            break;
-        default: answer.type = MessageType::acknowledgement; break;
-    }
     return answer;
 }
 
@@ -377,7 +348,9 @@ Message Explorer::ask_with_ballot(AuctionBook& book, const Message& message, std
         const bool commits = book.transactions().find(message.id)->state == RecordState::committed;
         answer.type = commits ? MessageType::acknowledgement : MessageType::global_abort;
     } else {
-        apply(stamped(auction::AbortTransaction{.transaction = message.id, .ballot = voted}, time));
+        auction::AbortTransaction abort{message.id};
+        if (ballot != 0) abort.ballot = voted;  // the abort can overtake the vote_request
+        apply(stamped(abort, time));
         answer.type = MessageType::acknowledgement;
     }
     return answer;
@@ -487,7 +460,7 @@ std::optional<std::string> Explorer::broken_progress(State state) {
     hasher.add(state.book);
     hasher.add(state.time);
     if (!checked_progress_.insert(hasher.hash())) return std::nullopt;
-    const auto is_locked = [this](const State& at) {
+    const auto is_pending = [this](const State& at) {
         return !AuctionBook::deserialize(*books_.at(at.book).bytes)
                     .transactions()
                     .prepared()
@@ -497,7 +470,7 @@ std::optional<std::string> Explorer::broken_progress(State state) {
     State alone = state;
     alone.time = last_time + 1;
     apply({Action::expire, 0, 0}, alone);
-    if (is_locked(alone)) return "a lock remains after its deadline";
+    if (is_pending(alone)) return "a transaction is pending after its deadline";
     // One coordinator runs, and no message is lost.
     alone.coordinators[0] = coordinators_.number_of(Coordinator(config_of(0)));
     apply({Action::take_over, 0, 0}, alone);

@@ -27,11 +27,10 @@ struct Scenario {
     std::size_t requests = 1;  // each at the next coordinator
     std::uint32_t max_crashes = 2;
     enum class Vote : std::uint8_t {
-        prepare,  // as while a process of release 0.7 remains
-        memory,   // one durable round
-        begin,    // the last participant is an added one
+        memory,  // one durable round
+        begin,   // the last participant is an added one
     };
-    Vote vote = Vote::prepare;
+    Vote vote = Vote::memory;
     bool edits = false;  // somebody may edit the auction once
 
     static std::vector<Scenario> all();
@@ -63,9 +62,9 @@ class Numbered {
 // between any two steps. The book never crashes, because its log is replicated. The other
 // participants have no state, and may vote either way.
 //
-// From each state it also checks progress: if all coordinators fail, no lock may remain after its
-// deadline. If one runs and messages arrive, all participants must acknowledge every commit, and
-// an added participant every abort of which it may have heard.
+// From each state it also checks progress: if all coordinators fail, no transaction may be pending
+// after its deadline. If one runs and messages arrive, all participants must acknowledge every
+// commit, and an added participant every abort of which it may have heard.
 class Explorer {
   public:
     struct Result {
@@ -142,7 +141,7 @@ class Explorer {
     const Step& coordinator_step(const Event& event, Number node, const State& state);
     const Step& book_step(const Event& event, Number node, std::uint8_t time, std::uint8_t ballot);
     const Step& participant_step(const Event& event);
-    Message ask_book(auction::AuctionBook& book, const Message& message, std::uint8_t time) const;
+    static Message finish(auction::AuctionBook& book, const Message& message, std::uint8_t time);
     Message ask_with_ballot(auction::AuctionBook& book, const Message& message, std::uint8_t time,
                             std::uint8_t ballot) const;
     bool is_edited(const State& state) const;

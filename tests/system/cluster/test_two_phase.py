@@ -182,37 +182,6 @@ class TwoPhase(TwoPhaseTest):
 
 @extended
 class Faults(TwoPhaseTest):
-    def test_a_bid_waits_three_seconds_for_a_lock_which_ends_at_its_deadline(self):
-        gavel = self.platform()
-        for vote_time_ms, status in ((1_000, 200), (20_000, 503)):
-            auction = gavel.create()["id"]
-            # As a coordinator of release 0.7 that never decides.
-            locked = gavel.call("POST", "/two_phase/vote_request", {"transaction": {
-                "id": f"lock of {vote_time_ms} ms", "kind": "close", "auction_id": auction,
-                "vote_time_ms": vote_time_ms, "participants": ["auction_service"]}}, OPERATOR,
-                "auction_service")
-            self.assert_answer(locked, 200, {"vote": "commit"})
-            began_s = time.monotonic()
-            answer = gavel.bid(auction, "ann", 60)
-            self.assert_answer(answer, status)
-            note_figure("answer to a bid on a locked auction", time.monotonic() - began_s, "s", 5)
-        self.assertIn("retry-after", answer.headers)
-        undecided, aborted = gavel.transactions()
-        self.assertEqual((undecided["state"], aborted["state"], aborted["reason"]),
-                         ("PENDING", "ABORT", "it was not decided in time"))
-
-    def test_a_write_that_has_moved_to_another_coordinator_does_not_wait_for_the_first(self):
-        gavel = self.platform()
-        for coordinator in ("silent", "second"):
-            vote = gavel.call("POST", "/two_phase/vote_request", {"transaction": {
-                "id": coordinator, "kind": "create", "request": LAMP, "vote_time_ms": 20_000,
-                "participants": ["auction_service"]}}, OPERATOR | {"Idempotency-Key": "lamp"},
-                "auction_service")
-            self.assert_answer(vote, 200, {"vote": "commit"})
-            wait_until(time.time() + 0.4)
-        self.assertEqual([(one["id"], one["state"]) for one in gavel.transactions()],
-                         [("second", "PENDING"), ("silent", "ABORT")])
-
     def test_transactions_survive_crashes_of_a_coordinator(self):
         gavel = self.platform(separate=True, coordinators=2)
         coordinator = gavel.processes["coordinator_1"]

@@ -71,7 +71,7 @@ class OlderAuctionService(BaseHTTPRequestHandler):
 
 class OlderReleases(SystemTest):
     needs_log_file = True
-    REMEDY = "runs a release before 0.7.*stop all processes"
+    REMEDY = "runs a release before 0.8.*stop all processes"
 
     def platform(self, **options) -> Platform:
         self.allow_fault(self.REMEDY, "the test plays an older service")
@@ -99,7 +99,7 @@ class OlderReleases(SystemTest):
         def ask(target):
             return call(gavel.ports["auction_service"], "GET", target, headers=CLUSTER)
 
-        self.assert_answer(ask("/feed?wait_ms=1000"), 200)  # as release 0.7 polls
+        self.assert_answer(ask("/feed?wait_ms=1000"), 200)  # as release 0.8 polls
         for target in ("/feed?wait_ms=5000", "/auctions"):
             self.assert_answer(ask(target), 503)
             self.assertRegex(ask(target).json["error"], self.REMEDY)

@@ -111,7 +111,6 @@ AccountRights read_rights(const json& object, const AuctionHouse& house, bool is
     if (rights.sale_id != 0 && sales.find(rights.sale_id) == nullptr) {
         throw invalid_field("sale_id", no_sale_message);
     }
-    if (house.rules_version() < Command::rules_of_0_8) return rights;
     rights.follows_sale = !object.contains("limit");
     if (is_poster && rights.role == Role::bidder && rights.limit_units != 0 &&
         !object.contains("sale_id")) {
@@ -307,8 +306,6 @@ class AccountsHandler : public SubjectHandler {
         const Commitments sums =
             with_bids ? commitments_for(caller, secrets, book()) : Commitments();
         add_members(out, caller.number, *caller.role, sums);
-        // A gateway of release 0.7 fails without this member. Clients never see it.
-        out.money("committed", {sums.without_sales()});
         add_secret_bids(out, secrets);
         append_own_entries(body, book(), caller.number);
         add_own_card(out, book(), caller, people_);
@@ -658,10 +655,8 @@ class AccountsHandler : public SubjectHandler {
             !add.is_from_code &&
             (caller.number == house_account ? !text_member(object, "proof").empty()
                                             : is_proved(caller) && add.account == caller.number);
-        if (house_.rules_version() >= Command::rules_of_0_8) {
-            add.origin = caller.number == house_account ? object.value("origin", std::uint64_t{0})
-                                                        : caller.origin;
-        }
+        add.origin = caller.number == house_account ? object.value("origin", std::uint64_t{0})
+                                                    : caller.origin;
         const auto render = [id = id_of(add.sha256)](const Outcome&) {
             return JSONResponse(201, {{"id", text_of(id)}});
         };

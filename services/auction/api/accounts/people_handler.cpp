@@ -30,7 +30,7 @@ namespace {
 //     DELETE /people/N             204 once this node has erased the record of a deleted account
 //     POST /people/N/links         {link, cookie, revocations, lifetime_us}: uses a mailed link
 //     GET /people/records          all records, for backups
-//     GET /people/state            {can_store, awaits_older}, during an upgrade from release 0.2
+//     GET /people/state            {awaits_older}, during an upgrade from release 0.2
 //     POST /people/older           {people: {1: {…}}} from its file; without people: that was all
 class PeopleHandler : public SubjectHandler {
   public:
@@ -98,9 +98,7 @@ class PeopleHandler : public SubjectHandler {
     // ---- Reading --------------------------------------------------------------------------------
 
     Response read_state(const JSONRequest&) {
-        // Release 0.7 requires `can_store`.
-        return JSONResponse(
-            200, {{"can_store", true}, {"awaits_older", book().accounts().awaits_people()}});
+        return JSONResponse(200, {{"awaits_older", book().accounts().awaits_people()}});
     }
 
     Task<Response> read(JSONRequest request) {

@@ -214,8 +214,7 @@ RefundCard CardRequests::read_refund(const JSONRequest& request, const Sale& sal
     const Fields fields(request.object());
     const Money amount = fields.at("amount").money();
     const auto payment = fields.find("payment");
-    const bool has_rules_of_0_8 = submitter_.house().rules_version() >= Command::rules_of_0_8;
-    const ReducedLine reduced = read_refunded_line(fields, has_rules_of_0_8);
+    const ReducedLine reduced = read_refunded_line(fields);
     const bool reduces_price = read_reduce_price(fields, reduced);
     require_cards(courier_);
     const Currency& currency = sale.details.currency;
@@ -228,7 +227,7 @@ RefundCard CardRequests::read_refund(const JSONRequest& request, const Sale& sal
             payment ? payment->text() : "",
             reduces_price,
             reduced,
-            is_refund_undecided(fields, reduced) && has_rules_of_0_8};
+            is_refund_undecided(fields, reduced)};
 }
 
 GiveUpRefund CardRequests::read_give_up(const JSONRequest& request, SaleId sale,

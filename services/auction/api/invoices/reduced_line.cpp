@@ -34,10 +34,9 @@ ReducedLine read_reduced_line(const Fields& fields) {
     return {ReducedLine::Of::free_line, line->id(), count, seat_ids};
 }
 
-ReducedLine read_refunded_line(const Fields& fields, bool has_rules_of_0_8) {
+ReducedLine read_refunded_line(const Fields& fields) {
     ReducedLine reduced = read_reduced_line(fields);
-    reduced.reaches_premium =
-        has_rules_of_0_8 && reduced.of == ReducedLine::Of::hammer && !fields.find("premium");
+    reduced.reaches_premium = reduced.of == ReducedLine::Of::hammer && !fields.find("premium");
     return reduced;
 }
 

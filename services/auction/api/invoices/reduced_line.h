@@ -13,9 +13,8 @@ namespace gavel::auction {
 
 // Reads `line` with `quantity` and `seats`, or `auction_id` with `premium`. Throws HTTPError 400.
 ReducedLine read_reduced_line(const Fields& fields);
-// The same for a refund. Without the field `premium`, it may return a lot's price and its premium,
-// once all nodes have the rules of release 0.8.
-ReducedLine read_refunded_line(const Fields& fields, bool has_rules_of_0_8);
+// The same for a refund. Without the field `premium`, it may return a lot's price and its premium.
+ReducedLine read_refunded_line(const Fields& fields);
 // Reads `reduce_price`. If the refund names a line, the field defaults to true and must not be
 // false. Throws HTTPError 400.
 bool read_reduce_price(const Fields& fields, const ReducedLine& reduced);

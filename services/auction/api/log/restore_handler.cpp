@@ -116,9 +116,6 @@ class RestoreHandler : public SubjectHandler {
         const Fields fields(request.object());
         const FinishRestore finish = read_restore_confirmation(fields);
         const bool passes_over = fields.is_set("without_newer_copy");
-        if (is_superseded(house_.live().book()) && house_.rules_version() < Command::rules_of_0_8) {
-            co_return answer_for(SubmitError::old_node);
-        }
         if (passes_over) {
             require_caught_up(house_);
             const CallingAccount caller = caller_of(request);

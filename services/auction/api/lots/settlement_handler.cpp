@@ -72,16 +72,12 @@ class SettlementHandler : public SubjectHandler {
         const AuctionId id = auction_id_of(request);
         OfferLot offer{id, read_bidder(request.object()), read_offer_seconds(request.object())};
         if (const auto price = Fields(request.object()).find("price")) offer.price = price->money();
-        offer.force = Fields(request.object()).is_set("force") && can_refuse();
-        offer.sells_twice = Fields(request.object()).is_set("sell_twice") && can_refuse();
+        offer.force = Fields(request.object()).is_set("force");
+        offer.sells_twice = Fields(request.object()).is_set("sell_twice");
         co_await recall_with_links(id, request, offer);
         co_return co_await submitter_.submit(request, offer,
                                              submitter_.render_auction(request, 200));
     }
-
-    // While a node of release 0.7 remains, there is nothing to insist on, and that node could not
-    // read a command that does.
-    bool can_refuse() const { return house_.rules_version() >= Command::rules_of_0_8; }
 
     // A rehearsal sells no real object and must not reveal a real reserve, so its lots are not
     // linked to those outside it.
@@ -119,9 +115,8 @@ class SettlementHandler : public SubjectHandler {
         }
         CreateAuction create =
             sale == nullptr ? read_strictly(request, fields) : read_new_lot(fields, *sale);
-        create.sells_twice =
-            Fields(request.object()).is_set("sell_twice") && is_linked && can_refuse();
-        if (is_linked && can_refuse()) create.relists = id;
+        create.sells_twice = Fields(request.object()).is_set("sell_twice") && is_linked;
+        if (is_linked) create.relists = id;
         co_return co_await submitter_.submit(request, std::move(create),
                                              submitter_.render_own_auction(request, 201));
     }
@@ -159,7 +154,7 @@ class SettlementHandler : public SubjectHandler {
         const AuctionId id = auction_id_of(request);
         CorrectAuction correction = read_correction(request.object());
         correction.auction_id = id;
-        correction.sells_twice = Fields(request.object()).is_set("sell_twice") && can_refuse();
+        correction.sells_twice = Fields(request.object()).is_set("sell_twice");
         co_await recall_with_links(id, request, correction);
         co_return co_await submitter_.submit(request, std::move(correction),
                                              submitter_.render_auction(request, 200));

@@ -73,8 +73,7 @@ class PaymentsHandler : public InvoiceRoutes {
             }
             (IsPayout ? payment.is_advance : payment.reduces_price) = true;
         }
-        payment.reduces =
-            read_refunded_line(fields, house_.rules_version() >= Command::rules_of_0_8);
+        payment.reduces = read_refunded_line(fields);
         if (payment.reduces.names_line()) {
             if (payment.units > 0)
                 throw invalid_field(fields.find("line") ? "line" : "auction_id",
@@ -82,10 +81,9 @@ class PaymentsHandler : public InvoiceRoutes {
             payment.reduces_price = read_reduce_price(fields, payment.reduces);
         }
         read_provider_fields(fields, sale_in(request).details.currency, payment);
-        const bool lacks_decision =
+        payment.is_undecided =
             IsPayout ? payment.units > 0 && !payment.is_advance
                      : payment.units < 0 && is_refund_undecided(fields, payment.reduces);
-        payment.is_undecided = lacks_decision && house_.rules_version() >= Command::rules_of_0_8;
         payment.is_live = IsPayout && payment.is_undecided &&
                           courier_.modes().in(sale_in(request)) == CardMode::live;
         read_received_day(fields, time_zone_of(sale_in(request)), house_.host().wall_clock_us(),

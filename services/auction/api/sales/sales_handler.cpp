@@ -72,16 +72,7 @@ class SalesHandler : public SubjectHandler {
     void create_sale(const JSONRequest& request, const Responder& respond) {
         CreateSale create = read_new_sale(request.object());
         check_time_zone(create.details.time_zone);
-        if (needs_upgrade(request)) return respond(answer_for(SubmitError::old_node));
         submitter_.submit(request, std::move(create), render_sale(request, 201), respond);
-    }
-
-    // The defaults are stored as text, so a node of release 0.7 would accept the record, and then
-    // create the sale's lots without the rule.
-    bool needs_upgrade(const JSONRequest& request) const {
-        const auto defaults = Fields(request.object()).find("defaults");
-        return defaults && Fields(*defaults).find("bids_on_steps") &&
-               house_.rules_version() < Command::rules_of_0_8;
     }
 
     CallingAccount reader_of(const JSONRequest& request) const {
@@ -161,7 +152,6 @@ class SalesHandler : public SubjectHandler {
         EditSale edit = read_sale_edit(request.object(), book().sales().find(id));
         edit.sale_id = id;
         check_time_zone(edit.time_zone.value_or(""));
-        if (needs_upgrade(request)) return respond(answer_for(SubmitError::old_node));
         const auto wanted = [edit](const Sale& sale) { return sale_after(edit, sale.details); };
         submitter_.submit(request, std::move(edit),
                           naming_early_lots(render_sale(request, 200), wanted), respond);

@@ -184,7 +184,8 @@ Response BallotBox::check(Vote& vote, const Command& command, const Render& rend
 // The route can refuse without an entry, although an earlier copy of the message has committed the
 // transaction, or still will. So only the log decides.
 Task<Response> BallotBox::commit(JSONRequest message) {
-    const auto step = std::make_shared<TransactionStep>(read_ballot(message.object().at("ballot")));
+    const auto step = std::make_shared<TransactionStep>(
+        read_ballot(message.object().value("ballot", nlohmann::json::object())));
     const Ballot ballot = step->ballot;
     Response response = co_await run_write(message, step);
     if (decided(ballot.transaction) == nullptr) {
@@ -211,7 +212,6 @@ const TransactionTable::Entry* BallotBox::decided(const std::string& transaction
 
 void BallotBox::complete(AbortTransaction& abort, const JSONRequest& message) {
     const auto known = pending_.extract(abort.transaction);
-    if (house_.rules_version() < Command::rules_of_0_8) return;
     if (!known.empty()) {
         abort.ballot = known.mapped();
     } else if (message.object().contains("ballot")) {

@@ -27,7 +27,7 @@ class BallotBox {
     // participants, `action`. Any other response is for the client. `ballot` has the id and the
     // participants.
     Task<Response> vote(JSONRequest message, Ballot ballot, std::int64_t vote_time_us);
-    // Answers a global_commit that has a ballot. A success means COMMIT, and is the response for
+    // Answers a global_commit. A success means COMMIT, and is the response for
     // the client. 409 means ABORT; see refusal_header. Any other status decides nothing.
     Task<Response> commit(JSONRequest message);
     // Adds the ballot to the abort, from memory or from the coordinator's message.

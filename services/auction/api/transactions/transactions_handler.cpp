@@ -2,17 +2,14 @@
 
 #include "common/base/json.h"
 #include "common/base/utf8.h"
-#include "services/auction/api/answers.h"
 #include "services/auction/api/subject_handler.h"
 #include "services/auction/api/transactions/ballot_box.h"
 #include "services/auction/book/decisions/transactions.h"
-#include "services/auction/lot_json/create_input.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {
 namespace {
 
-constexpr auto vote_to_commit = R"({"vote":"commit"})";
 constexpr auto acknowledgement = R"({"acknowledged":true})";
 
 const nlohmann::json& member(const nlohmann::json& object, const char* name) {
@@ -41,8 +38,7 @@ std::vector<std::string> read_names(const nlohmann::json& object, const char* na
     return names;
 }
 
-// The messages of two-phase commit. While a node or the coordinator runs release 0.7, the vote is a
-// prepare in the log. Otherwise the BallotBox votes and commits.
+// The messages of two-phase commit. The BallotBox votes and commits.
 class TransactionsHandler : public SubjectHandler {
   public:
     explicit TransactionsHandler(const Parts& parts)
@@ -76,64 +72,13 @@ class TransactionsHandler : public SubjectHandler {
             throw bad_request("vote_time_ms must be 1 to " +
                               std::to_string(limits::max_vote_time_ms));
         }
-        const auto* const known = house_.live().book().transactions().find(id);
-        const bool is_prepared = known != nullptr && known->prepare;
-        if (transaction.value("takes_ballot", false) && !is_prepared &&
-            house_.rules_version() >= Command::rules_of_0_8) {
-            return ballots_.vote(
-                request, {.transaction = std::move(id), .participants = std::move(participants)},
-                vote_time_ms * 1'000);
-        }
-        if (transaction.value("needs_action", false) ||
-            text_member(transaction, "kind") == "write") {
-            return ready(answer_for(SubmitError::old_node));
-        }
-        return response_of([&](const Responder& respond) {
-            prepare_transaction(request, {id, {}, vote_time_ms * 1'000, participants}, respond);
-        });
-    }
-
-    void prepare_transaction(const JSONRequest& request, PrepareTransaction prepare,
-                             const Responder& respond) {
-        const auto& transaction = request.object().at("transaction");
-        const std::string kind = text_member(transaction, "kind");
-        int success_status = 200;
-        std::vector<api::Ignored> ignored;
-        if (kind == "create") {
-            NewAuction lot = read_new_auction(request, member(transaction, "request"));
-            prepare.action = std::move(lot.create);
-            ignored = std::move(lot.ignored);
-            success_status = 201;
-        } else if (kind == "close") {
-            const auto id = parse_id(text_member(transaction, "auction_id"));
-            if (!id) throw HTTPError(404, "auction not found");
-            prepare.action = CloseAuction{*id};
-        } else {
-            throw bad_request("kind must be \"create\" or \"close\"");
-        }
-        const auto as_vote = [render = submitter_.render_auction(request, success_status)](
-                                 const Outcome& outcome) -> Response {
-            if (outcome.code == OutcomeCode::prepared)
-                return JSONResponse::rendered(200, vote_to_commit);
-            return render(outcome);
-        };
-        api::with_warnings(std::move(ignored), respond, [&](const Responder& warning) {
-            submitter_.submit(request, std::move(prepare), as_vote, warning);
-        });
+        return ballots_.vote(
+            request, {.transaction = std::move(id), .participants = std::move(participants)},
+            vote_time_ms * 1'000);
     }
 
     // The coordinator passes the answer on to the client.
-    Task<Response> commit(const JSONRequest& request) {
-        if (request.object().contains("ballot")) return ballots_.commit(request);
-        std::string id = read_transaction_id(member(request.object(), "transaction_id"));
-        // A new leader may not have applied the prepare yet, so its kind is read after the commit.
-        const auto render = [this, id, lean = request.prefers_minimal()](const Outcome& outcome) {
-            const auto* entry = house_.live().book().transactions().find(id);
-            const bool creates = entry != nullptr && entry->details.creates;
-            return submitter_.render_auction(lean, creates ? 201 : 200)(outcome);
-        };
-        return submitter_.submit(request, CommitTransaction{std::move(id)}, render);
-    }
+    Task<Response> commit(const JSONRequest& request) { return ballots_.commit(request); }
 
     void abort_transaction(const JSONRequest& request, const Responder& respond) {
         const auto& object = request.object();
@@ -184,8 +129,7 @@ class TransactionsHandler : public SubjectHandler {
         return JSONResponse(200, {{"transactions", ballots_.pending_json()}});
     }
 
-    // Coordinators ask with ?unfinished=1&added=1. One of release 0.7 lacks `added`, and must not
-    // get the transactions of added participants: it would take their aborts for commits.
+    // Coordinators ask with ?unfinished=1.
     Response list_transactions(const JSONRequest& request) {
         const auto limit =
             static_cast<std::size_t>(request.query_number("limit", limits::max_transaction_page)
@@ -194,18 +138,16 @@ class TransactionsHandler : public SubjectHandler {
         const AuctionBook& book = house_.live().book();
         const auto& table = book.transactions();
         const auto unfinished = request.query_number("unfinished", 1).value_or(0) != 0;
-        const bool takes_added = unfinished && request.query("added") == "1";
         auto list = nlohmann::json::array();
         for (const auto& [id, entry] :
              unfinished ? table.unfinished(limit) : table.newest(before, limit)) {
-            if (unfinished && entry->has_added_participants && !takes_added) continue;
             list.push_back(transaction_json(id, *entry, book.public_clock()));
         }
         const std::int64_t now_us = book.public_clock().at(house_.clock().now_us());
         nlohmann::json page{{"time", static_cast<double>(now_us) / 1e6},
                             {"transactions", std::move(list)}};
         const auto setting = book.settings().all().find(added_participants_setting);
-        if (takes_added && setting != book.settings().all().end()) {
+        if (unfinished && setting != book.settings().all().end()) {
             page["added_participants"] = try_parse_json(setting->second.value);
         }
         return JSONResponse(200, page);

@@ -200,29 +200,4 @@ Outcome AuctionBook::decide(const FinishTransaction& finish, const Command&) {
     return {};
 }
 
-const std::string* AuctionBook::lock_on(const Command& command) const {
-    const auto can_wait = []<class T>(const T&) {
-        return std::is_same_v<T, CreateAuction> || std::is_same_v<T, PrepareTransaction> ||
-               (requires(T action) { action.auction_id; } && !std::is_same_v<T, ExpireAuction>);
-    };
-    if (transactions_.prepared().empty()) return nullptr;
-    if (const auto* const change = std::get_if<SteerSale>(&command.action)) {
-        const Sale* const sale = sales_.find(change->sale_id);
-        const bool ends = change->step == SaleStep::close || change->step == SaleStep::discard;
-        return sale != nullptr && ends ? lock_on_sale(*this, *sale) : nullptr;
-    }
-    // Opening a live lot finishes other lots of its sale, so it must wait for their locks too.
-    const auto* const act = std::get_if<ActLive>(&command.action);
-    const Auction* const opened =
-        act != nullptr && act->move.act == LiveAct::open ? find(act->auction_id) : nullptr;
-    if (const Sale* const sale = opened == nullptr ? nullptr : sales_.find(opened->sale_id())) {
-        if (const std::string* const lock = lock_on_sale(*this, *sale)) return lock;
-    }
-    if (!std::visit(can_wait, command.action)) return nullptr;
-    // A repeated prepare need not wait, because its vote is already stored.
-    if (transactions_.first_outcome(command)) return nullptr;
-    const std::string* const transaction = transactions_.locks(auction_of(command.action));
-    return transaction != nullptr ? transaction : transactions_.holds_key_of(command);
-}
-
 }  // namespace gavel::auction
