@@ -161,6 +161,11 @@ std::string ipv4_beside(std::string_view address, const std::vector<InterfaceAdd
     return found == all.end() ? "" : found->address;
 }
 
+bool is_loopback(std::string_view host) {
+    return host == "localhost" || host == "::1" || host == "[::1]" ||
+           (host.starts_with("127.") && address_in(host));
+}
+
 bool is_public(const sockaddr_storage& address) {
     const auto read = read_address(address);
     return read && is_public_address(*read);

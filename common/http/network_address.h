@@ -54,6 +54,9 @@ bool is_public(const sockaddr_storage& address);
 // The same for an address as text; false for text that is no address.
 bool is_public(std::string_view address);
 
+// True for `localhost` and for a loopback address, which may stand in brackets.
+bool is_loopback(std::string_view host);
+
 // True if a peer with this host, an address or a name, may be reached over the public Internet.
 bool may_be_public(std::string_view host);
 

@@ -14,9 +14,7 @@ std::string_view host_of_public_url(std::string_view url) {
 }
 
 bool leads_to_own_machine(std::string_view url) {
-    const std::string_view host = host_of_public_url(url);
-    return host == "localhost" || host == "::1" || host == "[::1]" ||
-           (host.starts_with("127.") && address_in(host));
+    return is_loopback(host_of_public_url(url));
 }
 
 }  // namespace gavel

@@ -39,7 +39,7 @@ std::vector<InterfaceAddress> wifi_addresses() {
 
 bool has_local_url(const Settings& settings) {
     const std::string& host = settings.guard.public_host;
-    return host.empty() || host == "localhost" || host.starts_with("127.");
+    return host.empty() || is_loopback(host);
 }
 
 // Docker gives a browser on the host a private address. No other machine reaches a port that is

@@ -8,6 +8,7 @@
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
 #include "common/http/invalid_field.h"
+#include "common/http/network_address.h"
 #include "common/http/url.h"
 #include "common/metrics/metrics_page.h"
 #include "services/auction/book/auction_book.h"
@@ -336,13 +337,13 @@ nlohmann::json SetupService::describe_address(const std::string& former_url) con
         const std::string url = ServiceURL{address, settings.frontend_port}.text();
         choices.push_back({{"url", url}, {"interface", interface}});
     }
-    const bool is_loopback = settings.frontend_address().starts_with("127.");
+    const bool is_local = is_loopback(settings.frontend_address());
     return {{"url", settings.public_url},
             {"local_url", settings.local_dashboard_url()},
             {"kind", settings.is_on_internet() ? "internet"
                      : is_local                ? "computer"
                                                : "wifi"},
-            {"is_port_closed", is_loopback && settings.guard.trusted_proxies.empty()},
+            {"is_port_closed", is_local && settings.guard.trusted_proxies.empty()},
             {"is_lost", is_single() && has_lost_address(parts_.house.environment(), settings)},
             {"former_url", text_or_null(former_url)},
             {"choices", std::move(choices)}};
