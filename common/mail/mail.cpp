@@ -3,12 +3,14 @@
 #include <curl/curl.h>
 
 #include <algorithm>
+#include <format>
 #include <initializer_list>
 #include <memory>
 #include <stdexcept>
 
 #include "common/base/crypto.h"
 #include "common/base/utf8.h"
+#include "common/http/network_address.h"
 #include "common/http/url.h"
 #include "common/limits.h"
 
@@ -24,9 +26,16 @@ std::string part_of(const ParsedURL& url, CURLUPart part, unsigned flags = 0) {
     return text;
 }
 
-bool is_this_machine(const std::string& host) {
-    return host == "localhost" || host == "[::1]" ||
-           (host.starts_with("127.") && host.find_first_not_of("0123456789.") == host.npos);
+// Such a character would end the user or the password early, so that its rest becomes a part of the
+// host or the path. Throws std::invalid_argument, whose text has no other part of the password.
+void require_encoded_login(std::string_view url) {
+    url.remove_prefix(url.find("//") + 2);
+    url = url.substr(0, std::min(url.rfind("?from="), url.rfind("?certificate=")));
+    const std::string_view login = url.substr(0, url.contains('@') ? url.rfind('@') : 0);
+    const std::size_t at = login.find_first_of("#/?@ ");
+    if (at == std::string_view::npos) return;
+    throw std::invalid_argument(std::format(
+        "the user or the password contains \"{0}\", which must be written as %{0:X}", login[at]));
 }
 
 }  // namespace
@@ -35,6 +44,7 @@ MailServer MailServer::parse(const std::string& text, const std::string& own_hos
     if (!text.starts_with("smtp://") && !text.starts_with("smtps://")) {
         throw std::invalid_argument("it must begin with smtp:// or smtps://");
     }
+    require_encoded_login(text);
     const ParsedURL url(curl_url(), &curl_url_cleanup);
     if (curl_url_set(url.get(), CURLUPART_URL, text.c_str(), 0) != CURLUE_OK) {
         throw std::invalid_argument("it is not a URL");
@@ -43,7 +53,7 @@ MailServer MailServer::parse(const std::string& text, const std::string& own_hos
     server.user = part_of(url, CURLUPART_USER, CURLU_URLDECODE);
     server.password = part_of(url, CURLUPART_PASSWORD, CURLU_URLDECODE);
     const std::string query = part_of(url, CURLUPART_QUERY);
-    const bool is_here = is_this_machine(part_of(url, CURLUPART_HOST));
+    const bool is_here = is_loopback(part_of(url, CURLUPART_HOST));
     server.needs_tls = !is_here && !server.user.empty();
     // Without a password plain text is accepted, too, so a check would only lose mails (RFC 7435).
     server.checks_certificate = !is_here && (text.starts_with("smtps://") || !server.user.empty());

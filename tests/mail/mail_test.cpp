@@ -50,6 +50,22 @@ TEST_CASE("a URL that cannot be used is refused") {
     }
 }
 
+TEST_CASE("the refusal of a password names the character to encode, and nothing else of it") {
+    const std::pair<std::string, std::string> rows[] = {
+        {"#", "%23"}, {"/", "%2F"}, {"?", "%3F"}, {"@", "%40"}, {" ", "%20"}};
+    for (const auto& [character, encoded] : rows) {
+        // The digits before the character would pass for a port.
+        const auto url_with = [](const std::string& text) {
+            return "smtp://ann:123" + text + "heron@mail.example.org:587?from=a@b.org";
+        };
+        const std::string refusal = "the user or the password contains \"" + character +
+                                    "\", which must be written as " + encoded;
+        CHECK_THROWS_WITH_AS(MailServer::parse(url_with(character)), refusal.c_str(),
+                             std::invalid_argument);
+        CHECK(MailServer::parse(url_with(encoded)).password == "123" + character + "heron");
+    }
+}
+
 TEST_CASE("a mail can be sent again if its server does not answer") {
     // Nothing listens on port 1.
     MailConnection connection(MailServer::parse("smtp://127.0.0.1:1?from=a@b"));
