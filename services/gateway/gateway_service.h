@@ -78,6 +78,7 @@ class GatewayService : public JSONRequestHandler {
         std::string cluster_secret = {};          // for RepetitionGuard
         ServiceClient* behind_bidding = nullptr;  // see WritePath::Options
         bool is_url_set = true;                   // false: `public_url` is the default
+        bool has_admin_token = false;
     };
 
     // `nodes` lists those of the auction service, `has_replicas` returns whether it is a cluster

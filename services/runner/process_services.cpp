@@ -231,7 +231,7 @@ void Process::make_gateway() {
             settings_.public_peers(), make_setup_service(), encryption, watched_parts(),
             settings_.secrets.cluster,
             bidding::only_passes_on(settings_.access) ? &bids_client() : nullptr,
-            !settings_.guard.public_origin.empty()},
+            !settings_.guard.public_origin.empty(), !settings_.secrets.admin.empty()},
         auction_nodes(),
         [this] { return auction_node_ ? !auction_node_->is_alone() : auctions_are_a_cluster(); },
         settings_.max_subscribers);

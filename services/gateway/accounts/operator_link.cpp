@@ -83,14 +83,15 @@ Task<OperatorLink::Offer> OperatorLink::make_first_link() {
     try {
         if (!options_.path.empty()) options_.host.write_private_file(options_.path, link + '\n');
     } catch (const std::exception& error) {
-        service_logger("gavel")->warn("the link is only in this log: {}", error.what());
+        service_logger("gavel")->warn("the operator's link is not saved: {}", error.what());
     }
+    if (options_.hides_link) co_return Offer{"`gavel link` prints a link that creates an account"};
     co_return Offer{link + " (works once, within an hour)", secret};
 }
 
 Task<OperatorLink::Offer> OperatorLink::make_link_to(json account) {
     constexpr const char* line = "has an account; `gavel link` prints a link for a new one";
-    if (!options_.announce) co_return Offer{line};
+    if (!options_.announce || options_.hides_link) co_return Offer{line};
     const std::string secret = new_secret(options_.host);
     const json credential{{"sha256", sha256_text(secret)},
                           {"kind", "link"},

@@ -30,6 +30,9 @@ class OperatorLink {
         // If set, it is called after that line with the secret of a new link: the one above, or
         // else one to the first operator's account. It gets "" if no link could be made.
         std::function<void(const std::string& secret)> announce = {};
+        // The house has ADMIN_TOKEN, so it may never get an operator's account, and every start
+        // would show a link to all readers of its log. The link is then only in the file.
+        bool hides_link = false;
     };
 
     explicit OperatorLink(Options options) : options_(std::move(options)) {}

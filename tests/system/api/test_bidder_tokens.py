@@ -16,6 +16,7 @@ from harness.openapi import Description
 from harness.raft_test import RaftTest
 from harness.sse import StreamReader
 from harness.system_test import SystemTest
+from harness.waiting import wait_for
 
 LAMP = {"name": "Lamp", "starting_bid": 50}
 KEY = "the key for the bidders of a test"
@@ -383,6 +384,12 @@ class BidderTokens(TokensTest):
                 ("/api/webhooks", {}, bearer(token_of("ann")), 403)):
             with self.subTest(path=path, body=body):
                 self.assert_answer(gavel.call("POST", path, body, headers), status)
+
+    def test_with_admin_token_the_log_has_no_link_that_makes_an_operator(self):
+        gavel = self.keyed()
+        wait_for(lambda: "operator: " in gavel.one.log(), 10, "the start has ended")
+        self.assertNotIn("/#/in/", gavel.one.log())
+        self.assertIn("operator: `gavel link` prints", gavel.one.log())
 
     def test_operators_need_no_token_and_admin_token_stays(self):
         gavel = self.keyed()
