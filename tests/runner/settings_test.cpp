@@ -104,7 +104,7 @@ TEST_CASE("each variable has its setting") {
                                     {"NOTIFIER_SERVICE_URL", "http://n:15"},
                                     {"ACCOUNTS_SERVICE_PORT", "8"},
                                     {"ACCOUNTS_SERVICE_URL", "http://ac:16"},
-                                    {"AUCTION_SERVICE_URL", "http://a:11"},
+                                    {"AUCTION_SERVICE_URL", "http://localhost:2"},
                                     {"BIDDING_SERVICE_URL", "http://b:12/"},
                                     {"HISTORY_SERVICE_URL", "http://h:13"},
                                     {"GATEWAY_URL", "http://g:14"},
@@ -131,7 +131,7 @@ TEST_CASE("each variable has its setting") {
     CHECK(settings.go_gateway_port == 6);
     CHECK(settings.max_subscribers == 20'000);
     REQUIRE(settings.auction_urls.size() == 1);
-    CHECK(settings.auction_urls[0].authority() == "a:11");
+    CHECK(settings.auction_urls[0].authority() == "localhost:2");
     CHECK(settings.bidding_url.authority() == "b:12");
     CHECK(settings.history_url.authority() == "h:13");
     CHECK(settings.gateway_url.authority() == "g:14");
@@ -235,9 +235,36 @@ TEST_CASE("an invalid MAIL_URL is refused without its password") {
     CHECK_FALSE(contains(refusal, "hidden"));
 }
 
+TEST_CASE("a setting that says where the data goes is refused by a process that would ignore it") {
+    const Variables::value_type peers{"RAFT_PEERS", "1=http://a:9001,2=http://b:9001"};
+    const Variables::value_type id{"RAFT_NODE_ID", "1"};
+    const Variables::value_type elsewhere{"AUCTION_SERVICE_URL", "http://a:8001"};
+    const Variables::value_type participants{"PARTICIPANTS", "auction_service=http://a:8001"};
+    const std::pair<Variables, std::string> refused[] = {
+        {{peers, id}, "RAFT_PEERS needs SERVICE=raft_node"},
+        {{id}, "RAFT_NODE_ID needs SERVICE=raft_node"},
+        {{peers, id, {"SERVICE", "auction_service"}}, "RAFT_PEERS needs SERVICE=raft_node"},
+        {{peers, id, {"SERVICE", "raft_node"}, {"AUCTION_LOG", "postgresql://db/gavel"}},
+         "AUCTION_LOG does not apply"},
+        {{elsewhere}, "AUCTION_SERVICE_URL names another server"},
+        {{{"AUCTION_SERVICE_URL", "http://localhost:9001"}}, "AUCTION_SERVICE_URL names another"},
+        {{participants}, "PARTICIPANTS needs SERVICE=two_phase_coordinator"}};
+    for (const auto& [variables, begin] : refused) {
+        INFO(begin);
+        CHECK(refusal_of(read, variables).starts_with(begin));
+    }
+    // The processes of an installation can share one file of settings.
+    const Variables accepted[] = {{peers, id, elsewhere, participants, {"SERVICE", "gateway"}},
+                                  {{"AUCTION_SERVICE_URL", "http://localhost:8001"}},
+                                  {elsewhere, {"JOIN", "http://a:8001"}},
+                                  {participants, {"COORDINATOR_URL", "http://c:9100"}}};
+    for (const Variables& variables : accepted) CHECK(refusal_of(read, variables) == "");
+}
+
 TEST_CASE("the auction service can have several nodes, separated by commas") {
     const auto urls =
-        read({{"AUCTION_SERVICE_URL", "http://n1:9001,http://n2:9001/, http://n1:9002 "}})
+        read({{"SERVICE", "gateway"},
+              {"AUCTION_SERVICE_URL", "http://n1:9001,http://n2:9001/, http://n1:9002 "}})
             .auction_urls;
     REQUIRE(urls.size() == 3);
     CHECK(urls[0].authority() == "n1:9001");
