@@ -36,6 +36,7 @@ class FilledDatabase : public LogDatabase {
         return {Result::Outcome::committed, std::move(page)};
     }
     Contents open(const std::string&) override { return {}; }
+    std::vector<Member> recent_members() override { return {}; }
     void read(Index, Index, const CommandLog::Visit&) override {}
     std::optional<CommandLog::Snapshot> read_snapshot() override { return std::nullopt; }
     void store_snapshot(Position, const std::string&) override {}

@@ -4,6 +4,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "common/log/attachment_table.h"
 #include "common/log/command_log.h"
@@ -34,6 +35,8 @@ class LogDatabase {
     virtual Result run(const Transaction& transaction, const Process& self) = 0;
 
     // ---- Any thread ----------------------------------------------------------------------------
+    // The members that have written within the last two seconds. REQUIRES: open() has returned
+    virtual std::vector<Member> recent_members() = 0;
     // Passes the entries from `first` to `last` to `visit`.
     virtual void read(Index first, Index last, const CommandLog::Visit& visit) = 0;
     virtual std::optional<CommandLog::Snapshot> read_snapshot() = 0;

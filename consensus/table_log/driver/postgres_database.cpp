@@ -55,6 +55,9 @@ constexpr const char* members_sql = R"(
 SELECT id, process, url, seen_at::text,
     (url <> $1::text AND seen_at < now() - interval '1 minute')::int::bigint
 FROM gavel.members ORDER BY id)";
+constexpr const char* recent_members_sql = R"(
+SELECT id, process, url, seen_at::text FROM gavel.members
+WHERE seen_at > now() - interval '2 seconds' ORDER BY id)";
 
 // $3: in any case, or only if there are entries after $4. $5: it may replace an earlier process.
 constexpr const char* write_member_sql = R"(
@@ -182,6 +185,12 @@ PostgresRows read_log(PostgresConnection& connection) {
     if (log.size() != 1) throw std::runtime_error("the table gavel.log must have one row");
     migrations.require_known(static_cast<std::int64_t>(log.number(0, 1)), database_name);
     return log;
+}
+
+Member member_in(const PostgresRows& rows, std::size_t row) {
+    return {rows.number(row, 0),
+            {std::string(rows.text(row, 1)), std::string(rows.text(row, 2))},
+            std::string(rows.text(row, 3))};
 }
 
 }  // namespace
@@ -356,9 +365,7 @@ Result PostgresDatabase::read_page(PostgresConnection& connection, const Read& r
     const auto& members = answers[2];
     for (std::size_t i = 0; i < members.size(); ++i) {
         auto& list = members.number(i, 4) == 1 ? result.page.lost_members : result.page.members;
-        list.push_back({members.number(i, 0),
-                        {std::string(members.text(i, 1)), std::string(members.text(i, 2))},
-                        std::string(members.text(i, 3))});
+        list.push_back(member_in(members, i));
     }
     return result;
 }
@@ -377,6 +384,15 @@ auto PostgresDatabase::with_archive(Use use) {
         archive_.reset();
         throw;
     }
+}
+
+std::vector<Member> PostgresDatabase::recent_members() {
+    const auto rows = with_archive([](PostgresConnection& connection) {
+        return std::move(connection.run({{recent_members_sql}}).front());
+    });
+    std::vector<Member> members;
+    for (std::size_t i = 0; i < rows.size(); ++i) members.push_back(member_in(rows, i));
+    return members;
 }
 
 void PostgresDatabase::read(Index first, Index last, const CommandLog::Visit& visit) {

@@ -27,6 +27,7 @@ class PostgresDatabase : public LogDatabase {
 
     Contents open(const std::string& new_log_id) override;
     Result run(const Transaction& transaction, const Process& self) override;
+    std::vector<Member> recent_members() override;
     void read(Index first, Index last, const CommandLog::Visit& visit) override;
     std::optional<CommandLog::Snapshot> read_snapshot() override;
     void store_snapshot(Position position, const std::string& state) override;

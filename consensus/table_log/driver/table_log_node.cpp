@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <utility>
 
 #include "common/base/crypto.h"
@@ -17,6 +18,7 @@ namespace {
 constexpr std::int64_t open_again_ms = 500;
 constexpr std::int64_t removal_check_ms = 100;
 constexpr int removal_checks = 40;
+constexpr std::int64_t rival_check_ms = 100;
 constexpr std::size_t name_bytes = 8;
 constexpr std::size_t log_id_bytes = 16;
 // Of several standbys that wait for the same owner, one should be first.
@@ -45,6 +47,16 @@ std::string published_address(const std::string& calling, bool listens_on_ipv4_o
     return calling;
 }
 
+// A URL identifies its process, so no two can share one. And a process at a loopback address cannot
+// work with those of other machines, where that address leads elsewhere.
+bool rules_out(const std::string& other_url, const std::string& own_url) {
+    if (other_url == own_url) return true;
+    const ServiceURL other = ServiceURL::parse(other_url);
+    const ServiceURL own = ServiceURL::parse(own_url);
+    if (is_loopback(own.host)) return !is_loopback(other.host);
+    return is_loopback(other.host) && other.port == own.port;
+}
+
 }  // namespace
 
 TableLogNode::TableLogNode(Host& host, Settings settings, MakeReader make_reader)
@@ -57,6 +69,7 @@ TableLogNode::TableLogNode(Host& host, Settings settings, MakeReader make_reader
 
 Task<> TableLogNode::open_when_reachable() {
     std::optional<LogDatabase::Contents> contents;
+    std::string url;
     std::string reported;  // the last error that was logged
     while (!contents) {
         const auto read = [database = settings_.database,
@@ -64,7 +77,16 @@ Task<> TableLogNode::open_when_reachable() {
             return database->open(new_log_id);
         };
         try {
-            contents = co_await run_on(*opener_, host_.loop(), read);
+            auto opened = co_await run_on(*opener_, host_.loop(), read);
+            url = own_url(opened);
+            const std::string rival = co_await find_rival(url);
+            if (!rival.empty()) {
+                co_return on_fatal_("another process uses the log as " + rival +
+                                    ", and this one would be " + url +
+                                    "; on each machine, set ADVERTISE_URL to the address at which "
+                                    "the others reach it");
+            }
+            contents = std::move(opened);
         } catch (const ThreadBusy&) {
             co_return on_fatal_("the queue of the database is full");
         } catch (const UnknownSchema& error) {
@@ -76,21 +98,43 @@ Task<> TableLogNode::open_when_reachable() {
         }
         if (!contents) co_await pause_ms(host_.loop(), open_again_ms);
     }
-    open(*contents);
+    open(*contents, url);
 }
 
-void TableLogNode::open(const LogDatabase::Contents& contents) {
+std::string TableLogNode::own_url(const LogDatabase::Contents& contents) const {
+    if (!settings_.advertised_url.empty()) return settings_.advertised_url;
+    return ServiceURL{published_address(contents.own_address, settings_.listens_on_ipv4_only),
+                      settings_.port}
+        .text();
+}
+
+// A recent member may be this machine's previous process, which was killed. Only a running process
+// goes on writing heartbeats. The last one of a killed process can arrive late, so a third is
+// needed.
+Task<std::string> TableLogNode::find_rival(std::string url) {
+    constexpr std::size_t beats_of_running = 3;
+    std::map<std::string, std::set<std::string>> beats;  // by the name of the process
+    const auto read = [database = settings_.database] { return database->recent_members(); };
+    for (;;) {
+        std::vector<Member> recent = co_await run_on(*opener_, host_.loop(), read);
+        std::erase_if(recent, [&](const Member& one) { return !rules_out(one.process.url, url); });
+        if (recent.empty()) co_return "";
+        for (const Member& one : recent) {
+            std::set<std::string>& seen = beats[one.process.name];
+            seen.insert(one.seen);
+            if (seen.size() == beats_of_running) co_return one.process.url;
+        }
+        co_await pause_ms(host_.loop(), rival_check_ms);
+    }
+}
+
+void TableLogNode::open(const LogDatabase::Contents& contents, const std::string& url) {
     TableLog::Options options;
     options.start = contents.start;
     options.snapshot_interval_entries = settings_.snapshot_interval_entries;
     options.core.self.name = to_hex(host_.random_bytes(name_bytes));
-    options.core.self.url = settings_.advertised_url;
+    options.core.self.url = url;
     options.core.patience += static_cast<std::uint32_t>(host_.random() % patience_spread);
-    if (options.core.self.url.empty()) {
-        const std::string host =
-            published_address(contents.own_address, settings_.listens_on_ipv4_only);
-        options.core.self.url = ServiceURL{host, settings_.port}.text();
-    }
     log_id_ = contents.log_id;
     try {
         StateMachine& reader =

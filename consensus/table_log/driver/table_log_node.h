@@ -58,7 +58,10 @@ class TableLogNode : public LogNode {
 
   private:
     Task<> open_when_reachable();
-    void open(const LogDatabase::Contents& contents);
+    std::string own_url(const LogDatabase::Contents& contents) const;
+    // The URL of a running process that rules out this one's `url`; "" if there is none.
+    Task<std::string> find_rival(std::string url);
+    void open(const LogDatabase::Contents& contents, const std::string& url);
     void connect_members();
     const Member* member(Id node) const;
 

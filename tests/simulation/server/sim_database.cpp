@@ -39,6 +39,17 @@ class SimDatabase::Connection : public LogDatabase, private AttachmentTable {
         return {};
     }
 
+    std::vector<Member> recent_members() override {
+        constexpr std::int64_t recent_us = 2'000'000;
+        require_server();
+        std::vector<Member> recent;
+        for (const auto& [url, member] : server_.members_) {
+            if (server_.queue_.now_us() - server_.seen_us_[url] < recent_us)
+                recent.push_back(member);
+        }
+        return recent;
+    }
+
     void read(Index first, Index last, const CommandLog::Visit& visit) override {
         require_server();
         for (; first <= last; ++first) {
@@ -199,6 +210,7 @@ Page SimDatabase::read(const Read& read, const Process& process) {
     if (member.process.name.empty() || member.process == process || read.joins) {
         member.process = process;
         member.seen = std::to_string(++beats_);
+        seen_us_[process.url] = queue_.now_us();
     }
     return page;
 }

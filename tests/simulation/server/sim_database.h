@@ -65,7 +65,8 @@ class SimDatabase {
     std::string log_id_;
     Contents contents_;
     std::size_t replicated_entries_ = 0;
-    std::map<std::string, Member> members_;  // by URL
+    std::map<std::string, Member> members_;        // by URL
+    std::map<std::string, std::int64_t> seen_us_;  // likewise
     std::uint64_t last_member_ = 0;
     std::uint64_t beats_ = 0;
     std::size_t writes_ = 0;  // committed transactions that have written

@@ -208,6 +208,25 @@ class TwoServices(TwoServicesTest):
         self.assertEqual(owners, set(self.services), "both services have owned the log")
         self.check_everything(ledger)
 
+    def test_a_newcomer_with_an_unusable_address_is_refused_and_the_owner_continues(self):
+        self.allow_fault("another process uses the log", "the newcomer is refused")
+        owner = self.owner()
+        auction = self.gavel.create()["id"]
+        epochs = self.postgres.query("SELECT epoch FROM gavel.epochs", self.url)
+        # Behind a pooler on its own machine, each process would publish the same address.
+        urls = (f"http://{HOST}:{owner}", f"http://other-machine.invalid:{owner}")
+        for number, url in enumerate(urls):
+            newcomer = self.gavel.add_process(f"newcomer_{number}", {
+                "SERVICE": "auction_service", "AUCTION_SERVICE_PORT": str(free_port()),
+                "BIND_ADDRESS": HOST, "ADVERTISE_URL": url,
+                "DATA_DIR": str(self.gavel.folder / f"newcomer_{number}")})
+            newcomer.start()
+            self.assertEqual(newcomer.wait(20), 1)
+            self.assertRegex(newcomer.log(), f"uses the log as {urls[0]}.*set ADVERTISE_URL")
+            self.assert_answer(self.gavel.bid(auction, "ann", 60 + number), 200)
+        self.assertTrue(self.services[owner].running)
+        self.assertEqual(self.postgres.query("SELECT epoch FROM gavel.epochs", self.url), epochs)
+
     def test_an_active_service_that_stops_gives_up_the_log_and_the_other_one_takes_over(self):
         self.gavel.create("Before")
         owner = self.owner()
