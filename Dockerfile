@@ -12,8 +12,6 @@ FROM debian:bookworm-slim AS tools
 COPY --from=downloads /opt/gcc /opt/gcc
 COPY --from=downloads /opt/cmake /opt/cmake
 RUN ln -s /opt/gcc/bin/g++ /opt/cmake/bin/cmake /opt/cmake/bin/ctest /usr/local/bin/
-# With this option, the compiler uses Debian's headers and libraries.
-ENV CXXFLAGS=--sysroot=/
 
 FROM tools AS build
 WORKDIR /gavel

@@ -91,10 +91,12 @@ lack_of() {
 require_toolchain() {
     local lacking
     lacking=$(
+        # On a Mac, the command g++ is Apple's clang, whose versions are higher than those of GCC.
+        [[ $OSTYPE == linux* ]] || echo "  Linux, on which alone Gavel runs"
         [[ -n ${CXX-} ]] || lack_of GCC g++ "$gcc_version"
         lack_of CMake cmake "$cmake_version"
     )
-    [[ -z $lacking ]] || die "cannot compile Gavel, because the PATH lacks:
+    [[ -z $lacking ]] || die "cannot compile Gavel, because this system lacks:
 $lacking
 See docs/organisers/installing.md#which-systems-work, or run Gavel in Docker:
   docker compose up"
@@ -233,6 +235,7 @@ configure_build() {
     options+=("-DGAVEL_WERROR=$([[ -n ${CI-} ]] && echo ON || echo OFF)")
     output=$(cmake -S "$root" -B "$build" -G Ninja "${options[@]}" "$@" 2>&1) || {
         echo "$output" >&2
+        rm -f "$build/CMakeCache.txt"  # the next attempt reads CXXFLAGS and searches the packages again
         die "cmake could not configure $build"
     }
 }

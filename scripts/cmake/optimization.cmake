@@ -16,6 +16,14 @@ if(GAVEL_LTO)
   list(APPEND options_NORMAL -flto=auto)
   set(options_MIXED ${options_NORMAL})
   add_link_options(-flto=auto)
+  # The system's ar needs the plugin of this compiler to list the symbols of such objects.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-prog-name=lto-wrapper
+      OUTPUT_VARIABLE plugin OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+    cmake_path(REPLACE_FILENAME plugin liblto_plugin.so)
+    set(CMAKE_CXX_ARCHIVE_CREATE "<CMAKE_AR> qcs --plugin ${plugin} <TARGET> <OBJECTS>")
+    set(CMAKE_CXX_ARCHIVE_FINISH "")
+  endif()
 endif()
 
 # Builds with sanitizers compile in half the time without optimization. Only these libraries need it,

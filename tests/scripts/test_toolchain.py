@@ -59,6 +59,11 @@ class Toolchain(unittest.TestCase):
         self.fake("cmake", "echo cmake version 4.10.1")
         self.assert_lacks("GCC 16")
 
+    def test_a_mac_is_sent_to_docker_although_its_compiler_has_a_high_version(self) -> None:
+        self.fake("g++", "echo 'Apple clang version 17.0.0 (clang-1700.0.13.5)'")
+        self.assertIn("Linux", self.assert_lacks(OSTYPE="darwin24"))
+        self.assertEqual(self.apt_calls.read_text(), "")
+
     def test_a_missing_compiler_is_named_unless_the_user_chooses_one(self) -> None:
         (self.folder / "g++").unlink()
         self.assert_lacks("GCC 16")
