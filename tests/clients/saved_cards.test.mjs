@@ -838,7 +838,7 @@ describe('saved cards', () => {
     const { hostname: host, port } = new URL(fake.url);
     const official = new Stripe(fake.key, { host, port, protocol: 'http', telemetry: false });
     const { id } = await official.checkout.sessions.create({
-      mode: 'setup', customer_creation: 'always', payment_method_types: ['card'],
+      mode: 'setup', customer_creation: 'always', allowed_payment_method_types: ['card'],
       managed_payments: { enabled: false },
     });
     fake.saveCard(id, CARDS.authenticates);

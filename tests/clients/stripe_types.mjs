@@ -9,17 +9,13 @@ import { fileURLToPath } from 'node:url';
 import Stripe from 'stripe';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
-// The package stays at release 22. The types of release 23 lack `payment_method_types`, which the
-// server sends in this version of the API.
-const API_VERSION = '2025-08-27.basil';
 
 export function checkWithTypesOfStripe(fake, fileName) {
   const lines = new Set(['import Stripe from "stripe";', 'declare const stripe: Stripe;']);
   for (const { name, params, version } of fake.calls) {
     const id = /create|list/.test(name) ? '' : '"id", ';
     lines.add(`stripe.${name.replace('sessions', 'checkout.$&')}(${id}${JSON.stringify(params)});`);
-    // The package's own calls have its newer version.
-    assert.ok([API_VERSION, Stripe.API_VERSION].includes(version));
+    assert.equal(version, Stripe.API_VERSION, 'the server requests the version that the types describe');
   }
   const made = {
     'Checkout.Session': fake.sessions, Refund: fake.refunds, Dispute: fake.disputes,

@@ -36,7 +36,7 @@ std::string session_form(const Checkout& checkout, const SessionMarks& marks) {
     const std::int64_t expiry = checkout.time_us / stripe_second_us +
                                 (is_order ? limits::order_page_seconds : limits::checkout_seconds);
     const std::string page = form_text({{"managed_payments[enabled]", "false"},
-                                        {"payment_method_types[0]", "card"},
+                                        {"allowed_payment_method_types[0]", "card"},
                                         {"expires_at", std::to_string(expiry)}});
     const std::string end =
         marks_form(marks) + '&' +

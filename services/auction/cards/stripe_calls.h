@@ -46,7 +46,7 @@ std::string code_of_error(const nlohmann::json& error);
 // Borrows the settings.
 class StripeCalls {
   public:
-    static constexpr const char* api_version = "2025-08-27.basil";
+    static constexpr const char* api_version = "2026-12-16.endive";
 
     struct Request {
         const char* name;

@@ -171,7 +171,7 @@ void Stripe::create_payment(const Checkout& checkout, const SessionMarks& marks,
                    {"currency", currency_code_of(checkout)},
                    {"customer", state.customer},
                    {"payment_method", state.method},
-                   {"payment_method_types[0]", "card"},
+                   {"allowed_payment_method_types[0]", "card"},
                    {"description", checkout.title + ' ' + reference_of(checkout)}}) +
         '&' + marks_form(marks);
     for (int attempt = 1; attempt <= creation_keys; ++attempt) {

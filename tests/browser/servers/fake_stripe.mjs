@@ -330,7 +330,7 @@ class FakeStripe {
 
   #open({
     line_items: items, mode, customer_creation: creation, metadata, success_url, cancel_url, client_reference_id,
-    managed_payments: managed, payment_method_types: methods, expires_at = this.now + DAY,
+    managed_payments: managed, allowed_payment_method_types: methods, expires_at = this.now + DAY,
     customer_email = null, payment_intent_data: ofPayment,
   }) {
     // Stripe does not publish its rule. It is known to refuse blanks and domains without a dot.
@@ -340,7 +340,7 @@ class FakeStripe {
         { param: 'customer_email' });
     }
     if (methods && (managed?.enabled ?? this.managedPayments)) {
-      throw new Invalid(400, undefined, 'payment_method_types cannot be used with Managed Payments');
+      throw new Invalid(400, undefined, 'allowed_payment_method_types cannot be used with Managed Payments');
     }
     if (expires_at < this.now + HALF_HOUR || expires_at > this.now + DAY) {
       throw new Invalid(400, undefined, 'expires_at must be 30 minutes to 24 hours from now');
