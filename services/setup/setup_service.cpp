@@ -337,13 +337,13 @@ nlohmann::json SetupService::describe_address(const std::string& former_url) con
         const std::string url = ServiceURL{address, settings.frontend_port}.text();
         choices.push_back({{"url", url}, {"interface", interface}});
     }
-    const bool is_local = is_loopback(settings.frontend_address());
+    const bool is_bound_locally = is_loopback(settings.frontend_address());
     return {{"url", settings.public_url},
             {"local_url", settings.local_dashboard_url()},
             {"kind", settings.is_on_internet() ? "internet"
                      : is_local                ? "computer"
                                                : "wifi"},
-            {"is_port_closed", is_local && settings.guard.trusted_proxies.empty()},
+            {"is_port_closed", is_bound_locally && settings.guard.trusted_proxies.empty()},
             {"is_lost", is_single() && has_lost_address(parts_.house.environment(), settings)},
             {"former_url", text_or_null(former_url)},
             {"choices", std::move(choices)}};
