@@ -10,7 +10,7 @@ gavel_unit_test(auction_test
     log/feed_values_test.cpp lots/auction_handler_test.cpp lots/image_file_test.cpp
     lots/image_library_test.cpp lots/rules_input_test.cpp proofs/proof_answers_test.cpp
     proofs/receipt_answers_test.cpp transactions/ballots_test.cpp
-    transactions/transactions_test.cpp
+    transactions/repeated_writes_test.cpp transactions/transactions_test.cpp
   LINKS gavel_auction gavel_host)
 target_compile_definitions(auction_test PRIVATE
   GAVEL_AUCTION_FIXTURES="${CMAKE_CURRENT_SOURCE_DIR}/fixtures")

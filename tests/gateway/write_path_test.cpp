@@ -147,15 +147,32 @@ TEST_CASE("with a coordinator, create and close go there, and can be repeated") 
     w.writes->create(request, new_lamp, w.record());
     CHECK(coordinator.last().target == "/transactions");
     CHECK(coordinator.last().body ==
-          R"({"kind":"create","request":)" + std::string(new_lamp_text) + "}");
+          R"({"sent_after":0,"kind":"create","request":)" + std::string(new_lamp_text) + "}");
     CHECK(coordinator.last().headers.find(write_number_header) == "0000000000000007-1-1");
     CHECK(coordinator.last().idempotent);
     w.writes->close(request, 7, w.record());
-    CHECK(coordinator.last().body == R"({"kind":"close","auction_id":"7"})");
+    CHECK(coordinator.last().body == R"({"sent_after":0,"kind":"close","auction_id":"7"})");
     coordinator.answer(201, "{}", {{"Gavel-Index", "5"}});
+    coordinator.answer(200, "{}");
     CHECK(w.writes->acknowledged_index() == 5);
     w.writes->send_action(request, 7, "buy_now", "ann", w.record());
     CHECK_FALSE(w.auctions.last().headers.find(write_number_header));
+}
+
+TEST_CASE("an outdated transaction is sent again with a newer index, within its time limit") {
+    testing::FakeServiceClient coordinator;
+    Writing w({.gateway_id = 7, .coordinator = &coordinator});
+    w.writes->close(request_with({}), 7, w.record());
+    w.scheduler.advance_ms(4'000);
+    coordinator.answer(409, "{}", {{error_header, "aborted"}, {"Gavel-Index", "12"}});
+    CHECK(coordinator.last().body == R"({"sent_after":12,"kind":"close","auction_id":"7"})");
+    CHECK(coordinator.last().headers.find(write_number_header) == "0000000000000007-1-1");
+    CHECK_FALSE(w.answer);
+    w.scheduler.advance_ms(limits::behind_cluster_timeout_ms - 4'000);
+    REQUIRE(w.answer);
+    CHECK(w.answer->status == 504);
+    coordinator.answer(409, "{}", {{error_header, "aborted"}, {"Gavel-Index", "20"}});
+    CHECK(coordinator.waiting() == 0);
 }
 
 TEST_CASE(

@@ -170,6 +170,18 @@ TEST_CASE("a batch does not change its requests, except that a repeated one says
     CHECK(f.service.seen[3].header(repeat_header) == "1");
 }
 
+TEST_CASE("a 503 in a repeated batch does not claim that the first copy had no effect") {
+    Fixture f;
+    f.post("/later");
+    f.turn();
+    const auto answer = testing::ask(f.handler, "POST", batch_target, f.network.last().body,
+                                     {{repeat_header, "1"}});
+    f.service.waiting.at(0)(JSONResponse::unavailable("try again"));
+    f.turn();
+    REQUIRE(answer->arrived);
+    CHECK(answer->body().contains("may have taken effect"));
+}
+
 TEST_CASE("the caller of a request in a batch is believed only from a service") {
     Fixture f;
     auto request = Fixture::request("/echo");

@@ -310,6 +310,13 @@ TEST_CASE("after a try that may have taken effect, a later refusal is reported a
     CHECK(c.results == Results{"timed out", "timed out"});
 }
 
+TEST_CASE("a final 504 is not repeated") {
+    Cluster c;
+    c.write();
+    c.now().answer(504, "{}", {{"Gavel-Final", "1"}});
+    CHECK(c.results.size() == 1);
+}
+
 TEST_CASE("a write is marked as a repeat only after a try that may have taken effect") {
     Cluster c;
     c.write();

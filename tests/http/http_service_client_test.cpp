@@ -294,6 +294,20 @@ TEST_CASE("a request that may have taken effect is sent again only if it is idem
         next.send(ok("second"));
         CHECK(wait_for(std::move(result)).response.body == "second");
     }
+    SUBCASE("a 503 for the second one does not claim that the first one had no effect") {
+        RawServer server;
+        Calling calling(server.url());
+        RawSocket peer = keep_one(calling, server);
+        auto request = post("/", "x");
+        request.idempotent = true;
+        auto result = calling.send(request);
+        peer.read_message();
+        peer.reset();
+        RawSocket next = server.accept();
+        next.read_message();
+        next.send("HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n");
+        CHECK(wait_for(std::move(result)).failure == ServiceFailure::lost);
+    }
     SUBCASE(
         "a second one that does not reach the service does not change the result of the first") {
         RawServer server;

@@ -256,8 +256,14 @@ void BatchHandler::handle_batch(const JSONRequest& request, const Responder& res
     for (std::size_t place = 0; place < requests.size(); ++place) {
         BatchedRequest& one = requests[place];
         if (repeated) one.headers.set(repeat_header, std::string(*repeated));
-        Responder answer(
-            [batch, place](Response response) { batch->add(place, std::move(response)); });
+        // A 503 would claim that the request had no effect in the first copy of the batch either.
+        const bool may_have_run = repeated && !is_read(one.method);
+        Responder answer([batch, place, may_have_run](Response response) {
+            if (may_have_run && response.status == 503) {
+                response = response_for(ServiceFailure::lost, "service");
+            }
+            batch->add(place, std::move(response));
+        });
         JSONRequest copy = copy_of(one, request.is_from_service());
         batch->begin(copy);
         const bool is_traced = is_traced_by_service(copy);

@@ -54,7 +54,7 @@ bool had_no_effect(const ServiceResult& result) {
 bool is_node_failure(const ServiceResult& result) {
     if (result.ok()) {
         const bool is_final = result.response.headers.find(final_header).has_value();
-        return (result.response.status == 503 && !is_final) || result.response.status == 504;
+        return (result.response.status == 503 || result.response.status == 504) && !is_final;
     }
     return may_have_happened(result) || result.failure == ServiceFailure::unreachable;
 }

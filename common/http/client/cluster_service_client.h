@@ -18,7 +18,7 @@ namespace gavel {
 // In responses of a cluster's nodes: "self" from the leader, else the leader's URL.
 inline constexpr const char* leader_header = "Gavel-Leader";
 
-// Set on a 503 that every node would send, so that the request is not sent to another one.
+// Set on a 503 or 504 that every node would send, so that the request is not sent to another one.
 inline constexpr const char* final_header = "Gavel-Final";
 
 // Sends requests to a service that runs as a cluster: several nodes, one of which is the leader.
@@ -31,7 +31,7 @@ inline constexpr const char* final_header = "Gavel-Final";
 //   before, and to another node when that one fails. It is tried for its own time limit.
 // - A failed try is repeated at the next node after a pause. If it may have taken effect (504 or no
 //   response), this requires that the request is `idempotent`, and a write gets repeat_header.
-//   After 503, or when the node was not reached, it had no effect. All other responses, and a 503
+//   After 503, or when the node was not reached, it had no effect. All other responses, and any
 //   with final_header, go to the caller. But an error that says "no effect" after an earlier try
 //   that may have had one becomes ServiceFailure::timed_out.
 // - Each try has limits::cluster_try_timeout_ms, or limits::cluster_write_timeout_ms for a write. A

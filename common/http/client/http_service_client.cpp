@@ -587,9 +587,11 @@ void HTTPServiceClient::leave_pool(const std::shared_ptr<ClientConnection>& conn
 }
 
 void HTTPServiceClient::finish(const CallPointer& call, ServiceResult result) {
-    // The first try may have taken effect, although the second one did not reach the service.
-    if (call->was_sent && result.failure == ServiceFailure::unreachable) {
-        result.failure = ServiceFailure::lost;
+    // The first try may have taken effect, although the second one had none.
+    const bool is_refused_write =
+        result.ok() && result.response.status == 503 && !is_read(call->request.method);
+    if (call->was_sent && (result.failure == ServiceFailure::unreachable || is_refused_write)) {
+        result = {ServiceFailure::lost, {}};
     }
     call->finish(std::move(result));
 }

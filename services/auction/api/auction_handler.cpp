@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "services/auction/api/answers.h"
+#include "services/auction/api/repeated_writes.h"
 #include "services/contract/api/request_check.h"
 #include "services/contract/input.h"
 
@@ -114,6 +115,7 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
                          std::bind_front(&AuctionHandler::read_archived, this));
     }
     check_requests(router());
+    doubt_refusals_of_repeated_writes(router());
     add_health_routes();
 }
 

@@ -12,6 +12,7 @@
 #include "services/auction/api/bids/secret_bids.h"
 #include "services/auction/api/house_tasks.h"
 #include "services/auction/api/lots/consignor_fields.h"
+#include "services/auction/api/repeated_writes.h"
 #include "services/auction/book/action_traits.h"
 #include "services/auction/book/decisions/transactions.h"
 #include "services/auction/book/merging/name_on_lot.h"
@@ -193,7 +194,7 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
     Sender waiting{.client = needs_client ? client_of(*request) : std::string(),
                    .began_us = began_us,
                    .render = std::move(render),
-                   .reply = {caller, respond},
+                   .reply = {caller, respond, request != nullptr && is_repeated_write(*request)},
                    .salts = {command.action, auction},
                    .trace = request != nullptr ? request->trace() : nullptr,
                    .vote = step != nullptr ? step->vote : nullptr};
@@ -331,11 +332,13 @@ bool Submitter::answer_if_final(const Command& command, const Sender& sender) {
     auto known = final_outcome(book, command);
     const AuctionId id = auction_of(command.action);
     const bool has_left = book.may_have_left(id) && !book.first_outcome(command);
-    if (const auto archived = has_left ? house_.live().archived(id) : nullptr) {
-        known = outcome_in_archive(archived->state, book, command);
-    }
+    const auto archived = has_left ? house_.live().archived(id) : nullptr;
+    if (archived) known = outcome_in_archive(archived->state, book, command);
     if (!known) return false;
     const bool is_repeat = book.first_outcome(command).has_value();
+    // The log must store the refusal, so that an earlier try gets it too.
+    const bool must_be_stored = sender.reply.has_earlier_try && !is_repeat && !archived;
+    if (must_be_stored && auction::is_lasting(known->code)) return false;
     if (BidMetrics::counts(command) && !is_repeat) bids_.note(&*known);
     // An account's limit and the seats of a sale can change, but a price or an end cannot.
     const bool is_lasting = is_repeat || !command.caller || known->code == OutcomeCode::too_low ||
@@ -355,7 +358,7 @@ void Submitter::watch_for_late_bid(const Command& command, Sender& sender) {
 
 bool Submitter::refuse_if_missed(const Command& command, const Auction& live_lot,
                                  const Sender& sender) {
-    if (!house_.is_caught_up_owner()) return false;
+    if (!house_.is_caught_up_owner() || sender.reply.has_earlier_try) return false;
     const auto refusal = present_refusal(book(), live_lot, command);
     if (!refusal) return false;
     bids_.note(&*refusal);
@@ -474,6 +477,9 @@ void Submitter::answer(const Render& render, const SaltHeader& salts, const Outc
     Response response = render(censored ? *censored : outcome);
     if (is_replayed && outcome.code != OutcomeCode::key_reused) {
         response.headers.set(replayed_header, "true");
+    }
+    if (respond.has_earlier_try && response.status >= 400 && is_lasting(outcome.code)) {
+        mark_as_stored(response);
     }
     // A refusal gets no receipt: if it was not appended, its index is that of another command.
     if (!has_effect(outcome)) return respond(std::move(response));

@@ -94,6 +94,7 @@ class Submitter {
     struct Reply {
         CallingAccount caller;
         Responder respond;
+        bool has_earlier_try = false;  // see repeated_writes.h
         void operator()(Response&& response) const;
     };
 

@@ -47,11 +47,18 @@ std::optional<StreamEventId> parse_tag(std::string_view tag) {
 WritePath::WritePath(Scheduler& loop, ServiceClient& auctions, ServiceClient& bidding,
                      const AuctionsView& view, Options options)
     : loop_(loop),
+      transactions_(make_transaction_client(options.coordinator)),
       auctions_{&auctions, "auction service"},
       bidding_{&bidding, "bidding service", limits::behind_cluster_timeout_ms},
-      coordinator_{options.coordinator, "coordinator", limits::behind_cluster_timeout_ms, true},
+      coordinator_{transactions_.get(), "coordinator", limits::behind_cluster_timeout_ms, true},
       view_(view),
       options_(std::move(options)) {}
+
+std::unique_ptr<TransactionClient> WritePath::make_transaction_client(ServiceClient* coordinators) {
+    if (coordinators == nullptr) return nullptr;
+    return std::make_unique<TransactionClient>(
+        loop_, *coordinators, [this] { return std::max(view_.index(), acknowledged_index_); });
+}
 
 void WritePath::create(const JSONRequest& request, const nlohmann::json& auction,
                        Callback callback) {

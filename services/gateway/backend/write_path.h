@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <set>
@@ -16,6 +17,7 @@
 #include "services/contract/input.h"
 #include "services/gateway/backend/auctions_view.h"
 #include "services/gateway/backend/bid_failures.h"
+#include "services/gateway/backend/transaction_client.h"
 
 namespace gavel::gateway {
 
@@ -106,6 +108,7 @@ class WritePath {
         bool is_for_bids = false;
     };
 
+    std::unique_ptr<TransactionClient> make_transaction_client(ServiceClient* coordinators);
     Target target_of_bid(const JSONRequest& request, std::uint64_t auction_id) const;
     void send(const Target& target, const JSONRequest& request, std::uint64_t auction_id,
               std::string&& path, std::string&& body, Callback callback);
@@ -121,6 +124,7 @@ class WritePath {
     std::uint64_t add_write_number(ServiceRequest& outgoing);
 
     Scheduler& loop_;
+    const std::unique_ptr<TransactionClient> transactions_;  // null without a coordinator
     const Target auctions_;
     const Target bidding_;
     const Target coordinator_;  // without a client if there is none

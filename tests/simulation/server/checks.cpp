@@ -64,6 +64,7 @@ class Log {
   private:
     bool read_paid_lots(const std::string& node);
     std::vector<const Event*> events_of(const Write& write) const;
+    void check_close(const Write& close, const std::vector<const Event*>& events) const;
     // What each account has to pay if no further bid is accepted. `after_bid` gets the sum of the
     // bidder after each bid.
     using Commitments = std::map<std::string, std::int64_t>;  // by name
@@ -166,7 +167,7 @@ void Log::check_write(const Write& write) const {
                   " and is not in the log");
         return;
     }
-    if (write.kind == Write::Kind::close) return;  // another client may have closed the auction
+    if (write.kind == Write::Kind::close) return check_close(write, events);
     if (write.outcome == Write::Outcome::refused && !events.empty()) {
         wrong(Check::refusals_are_final, write,
               "it was refused with " + std::to_string(write.status) +
@@ -191,6 +192,21 @@ void Log::check_write(const Write& write) const {
             return;
         }
     }
+}
+
+// Several clients may close one auction. It must stay open if all of them were refused.
+void Log::check_close(const Write& close, const std::vector<const Event*>& events) const {
+    if (events.empty() || events.front()->type != "closed") return;
+    const auto may_have_closed = [&close](const auto& other) {
+        return other->kind == Write::Kind::close && other->auction_id == close.auction_id &&
+               other->outcome != Write::Outcome::refused;
+    };
+    for (const auto& client : world_.clients()) {
+        if (std::ranges::any_of(client->writes(), may_have_closed)) return;
+    }
+    wrong(Check::refusals_are_final, close,
+          "every close was refused, and the auction is closed at entry " +
+              std::to_string(events.front()->position.first));
 }
 
 // Checks that the auction of `create` ended on time, by the true time.

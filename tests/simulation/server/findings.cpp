@@ -109,6 +109,7 @@ constexpr std::string_view bug_names[] = {
     "needs_every_participant",
     "edits_need_no_vote",
     "abort_is_sent_once",
+    "woken_tries_count",
     "change_without_majority",
     "forgets_acknowledged",
     "promotes_in_order",
@@ -150,7 +151,8 @@ bool needs_coordinators(PlantedBug bug) {
 }
 
 bool needs_added_participant(PlantedBug bug) {
-    return bug == PlantedBug::edits_need_no_vote || bug == PlantedBug::abort_is_sent_once;
+    return bug == PlantedBug::edits_need_no_vote || bug == PlantedBug::abort_is_sent_once ||
+           bug == PlantedBug::woken_tries_count;
 }
 
 bool needs_restores(PlantedBug bug) {
@@ -247,6 +249,7 @@ bool breaks(PlantedBug bug, Check check) {
         case PlantedBug::uncalled_leader_stays:
         case PlantedBug::needs_every_participant: return check == Check::progress;
         case PlantedBug::edits_need_no_vote: return check == Check::vetoes_hold;
+        case PlantedBug::woken_tries_count: return check == Check::refusals_are_final;
         case PlantedBug::abort_is_sent_once: return check == Check::decisions_arrive;
         case PlantedBug::forgets_acknowledged:
         case PlantedBug::promotes_in_order:

@@ -15,7 +15,7 @@ enum class Check : std::uint8_t {
     answered,            // every request is answered
     answered_in_time,    // every request is answered within 10 s
     writes_take_effect,  // an acknowledged write is in the log once, at the acknowledged entry
-    refusals_are_final,  // a refused write is not in the log
+    refusals_are_final,  // a refused write is not in the log, even by an abandoned try
     first_outcome,       // a repeated request with the same key has its first outcome
     conditions_hold,     // the auction of a write with If-Match had not changed
     real_time_order,     // a write is in the log after all that were acknowledged before it began
@@ -120,6 +120,7 @@ enum class PlantedBug : std::uint8_t {
     needs_every_participant,  // a participant that does not answer is not left out: progress
     edits_need_no_vote,       // vetoes_hold
     abort_is_sent_once,       // decisions_arrive
+    woken_tries_count,        // an abandoned try commits after a veto: refusals_are_final
     // In Raft:
     change_without_majority,  // a member that the majority needs is removed: progress
     forgets_acknowledged,     // a follower with an older copy of its disk continues:

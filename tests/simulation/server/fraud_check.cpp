@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <set>
-#include <string_view>
 #include <utility>
 
 #include "common/base/bytes.h"
@@ -14,9 +13,8 @@ namespace gavel::server_simulation {
 namespace {
 
 // Only the lots of clients are vetoed, since the other writers demand success.
-bool is_fraud(const std::string& subject) {
-    const bool is_of_client = subject.size() > 3 && subject[0] == 'c' && subject[2] == '-';
-    return is_of_client && fnv1a(subject) % 6 == 0;
+bool is_of_client(const std::string& lot) {
+    return lot.size() > 3 && lot[0] == 'c' && lot[2] == '-';
 }
 
 }  // namespace
@@ -72,7 +70,12 @@ void FraudCheck::vote(const JSONRequest& request, const Responder& respond) {
     const nlohmann::json& action = transaction.at("action");
     Note& note = notes_[transaction.at("id").get<std::string>()];
     note.subject = action.at("lot").at(action.at("kind") == "close" ? "id" : "name");
-    note.vote = is_fraud(note.subject) ? "abort" : "commit";
+    // It changes its mind about half of the subjects, and vetoes only their first transaction.
+    const std::uint64_t sort = fnv1a(note.subject) % 6;
+    const bool is_first = subjects_.insert(note.subject).second;
+    const bool vetoes = is_of_client(action.at("lot").at("name")) &&
+                        ((sort == 0 && action.at("kind") != "close") || (sort > 2 && is_first));
+    if (note.vote.empty()) note.vote = vetoes ? "abort" : "commit";
     ++world_.statistics().workload["votes to " + note.vote + " of the added participant"];
     const std::string body = json_text(nlohmann::json{{"vote", note.vote}, {"reason", "fraud"}});
     host_.loop().call_after_ms(world_.queue().between(1, is_slow_ ? 3'000 : 20),

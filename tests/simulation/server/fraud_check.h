@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "common/http/json_request_handler.h"
@@ -13,7 +14,7 @@ namespace gavel::server_simulation {
 class World;
 
 // An added participant of two-phase commit on a machine of its own. It vetoes some of the clients'
-// lots, and is at times slow, silent or down. Its notes survive a restart.
+// lots, changes its mind, and is at times slow, silent or down. Its notes survive a restart.
 class FraudCheck : public JSONRequestHandler {
   public:
     static constexpr const char* name = "fraud_check";
@@ -50,6 +51,7 @@ class FraudCheck : public JSONRequestHandler {
     SimHost host_;
     std::unique_ptr<Listener> listener_;
     std::map<std::string, Note> notes_;  // by transaction
+    std::set<std::string> subjects_;     // on which it has voted
     bool is_slow_ = false;
     bool refuses_decisions_ = false;
 };

@@ -18,6 +18,7 @@ struct SimNetwork::Call {
     ServiceRequest request;
     ServiceClient::Callback callback;
     std::uint64_t timeout = 0;
+    bool was_repeated = false;
 
     std::string machine() const { return to.substr(0, to.find(':')); }
     bool waits() const { return callback != nullptr && !sender.expired(); }
@@ -430,6 +431,7 @@ void SimNetwork::send(const std::shared_ptr<Call>& call, bool repeated) {
     if (!repeats) return;
     // The kept connection broke after the request was sent, so the client sends it again.
     wire_.after(delay_us(), [this, call] {
+        call->was_repeated = true;
         if (call->waits()) send(call, true);
     });
 }
@@ -469,6 +471,12 @@ void SimNetwork::answer(const std::shared_ptr<Call>& call, Response response, bo
 void SimNetwork::finish(const std::shared_ptr<Call>& call, ServiceResult result) {
     if (call->sender.expired()) return;
     if (call->timeout != 0) call->loop->cancel(std::exchange(call->timeout, 0));
+    // As in HTTPServiceClient, the second try says nothing about the first one.
+    const bool is_refused_write =
+        result.ok() && result.response.status == 503 && !is_read(call->request.method);
+    if (call->was_repeated && (result.failure == ServiceFailure::unreachable || is_refused_write)) {
+        result = {ServiceFailure::lost, {}};
+    }
     const auto callback = std::exchange(call->callback, nullptr);
     if (callback) callback(std::move(result));
 }

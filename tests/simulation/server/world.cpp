@@ -186,6 +186,10 @@ void Node::lose_power() {
     machine_.disk.lose_power();
 }
 
+void Node::freeze(std::int64_t us) {
+    if (host_ != nullptr) host_->loop().post([this, us] { world_.queue().spend_us(us); });
+}
+
 // ---- the world ---------------------------------------------------------------------------------
 
 World::World(std::uint64_t seed, PlantedBug bug, bool trace)
@@ -401,6 +405,7 @@ std::optional<Finding> World::run() {
     script_.at(second_us, [this] { operator_.upload_images(); });
     script_.at(5 * second_us, [this] { operator_.settle_lots(); });
     script_.at(8 * second_us, [this] { next_fault(); });
+    if (has_coordinators_) script_.at(5 * second_us, [this] { next_freeze(); });
     script_.at(healed_us, [this] { heal(); });
     script_.at(queue_.between(10 * second_us, healed_us + 10 * second_us),
                [this] { operator_.extend_auctions(); });
@@ -568,6 +573,20 @@ void World::next_fault() {
     if (queue_.now_us() > healed_us - 3 * second_us) return;
     do_fault();
     script_.after(queue_.between(second_us, 8 * second_us), [this] { next_fault(); });
+}
+
+// A gateway abandons its tries at a frozen coordinator or bidding service, which carries them out
+// when it wakes.
+void World::next_freeze() {
+    const std::int64_t us =
+        queue_.between(second_us, queue_.happens(0.3) ? 26 * second_us : 5 * second_us);
+    if (queue_.now_us() + us >= healed_us) return;
+    const char* const names[] = {"t1", "t2", "t1", "t2", "b1"};
+    Node& frozen = node(names[queue_.random(std::ssize(names))]);
+    ++statistics_.faults["frozen"];
+    trace("FAULT frozen: " + frozen.name());
+    frozen.freeze(us);
+    script_.after(us + queue_.between(second_us, 4 * second_us), [this] { next_freeze(); });
 }
 
 // Ends a fault after this time, or when all faults end.

@@ -91,6 +91,8 @@ class Node {
     void kill();
     // The same, but the disk loses unsynced writes.
     void lose_power();
+    // Stops the process for this time, like SIGSTOP. Then it handles all that has arrived since.
+    void freeze(std::int64_t us);
     void shut_down() {
         allow_end();
         if (process_ != nullptr) process_->shut_down();
@@ -214,6 +216,7 @@ class World {
     void undo_after(std::int64_t us, Runnable undo);
     void heal();
     void lose_participant();
+    void next_freeze();
     void do_database_fault();
     void compare_books();
     // One of the first `count` nodes. The auction nodes come first.

@@ -82,6 +82,7 @@ std::vector<Scenario> Scenario::all() {
         {"an added participant", 3, 1, false, false, 1, 2, Vote::begin},
         {"a request repeated at another coordinator", 2, 2, true, true, 2, 0},
         {"an added participant, and a repeated request", 2, 1, true, true, 2, 0, Vote::begin},
+        {"a veto, and an abandoned try", 2, 1, true, true, 2, 0, Vote::begin, false, true},
         {"two requests close one auction", 2, 2, false, false, 2, 0},
     };
 }
@@ -338,7 +339,9 @@ Message Explorer::ask_with_ballot(AuctionBook& book, const Message& message, std
     answer.to = message.from;
     answer.id = message.id;
     if (message.type == MessageType::vote_request) {
-        const bool agrees = !book.first_outcome(write) &&
+        const bool is_outdated =
+            scenario_.are_tries && book.transactions().has_abort_since(0, voted);
+        const bool agrees = !book.first_outcome(write) && !is_outdated &&
                             (added_.empty() || apply(stamped(auction::BeginTransaction{voted},
                                                              time)) == OutcomeCode::prepared);
         answer.type = agrees ? MessageType::vote_commit : MessageType::vote_abort;
@@ -392,6 +395,7 @@ std::optional<std::string> Explorer::broken_rule(const State& state) const {
     if (scenario_.one_key && made > 1) return "a repeated request took effect twice";
     if (book.find(" late") != std::string::npos) return "a commit took effect after its deadline";
     std::size_t commits = 0;
+    bool is_vetoed = false;
     for (std::size_t request = 0; request < scenario_.requests; ++request) {
         const Transaction transaction = transaction_of(request);
         const std::string& id = transaction.id;
@@ -408,6 +412,8 @@ std::optional<std::string> Explorer::broken_rule(const State& state) const {
         if (committed && is_edited(state) && state.ballots.at(request) % 2 == 1) {
             return id + ": the auction was edited between the vote and the commit";
         }
+        bool is_refused = false;
+        bool has_veto = false;
         std::set<std::string> agreed;
         std::set<std::string> acknowledged;
         for (std::size_t number = 0; number < packets_.size(); ++number) {
@@ -417,6 +423,7 @@ std::optional<std::string> Explorer::broken_rule(const State& state) const {
                 if (packet.result.id != id) continue;
                 using Kind = two_phase::Result::Kind;
                 const auto kind = packet.result.kind;
+                is_refused |= kind == Kind::refused;
                 if (kind == Kind::committed && !committed) {
                     return id + ": the client gets a commit that was not decided";
                 }
@@ -439,9 +446,11 @@ std::optional<std::string> Explorer::broken_rule(const State& state) const {
                 !is_known) {
                 return id + ": an added participant is asked before the log has the transaction";
             }
+            has_veto |= message.type == MessageType::vote_abort && added_.contains(message.from);
             if (message.type == MessageType::vote_commit) agreed.insert(message.from);
             if (message.type == MessageType::acknowledgement) acknowledged.insert(message.from);
         }
+        is_vetoed |= is_refused && has_veto;
         if (committed && agreed.size() < participants_.size()) {
             return id + ": COMMIT was decided without the vote of every participant";
         }
@@ -452,6 +461,7 @@ std::optional<std::string> Explorer::broken_rule(const State& state) const {
             return id + ": finished before every participant has acknowledged";
         }
     }
+    if (scenario_.are_tries && is_vetoed && commits > 0) return "a vetoed request took effect";
     return std::nullopt;
 }
 
@@ -461,10 +471,10 @@ std::optional<std::string> Explorer::broken_progress(State state) {
     hasher.add(state.time);
     if (!checked_progress_.insert(hasher.hash())) return std::nullopt;
     const auto is_pending = [this](const State& at) {
-        return !AuctionBook::deserialize(*books_.at(at.book).bytes)
-                    .transactions()
-                    .prepared()
-                    .empty();
+        const auto records = AuctionBook::deserialize(*books_.at(at.book).bytes);
+        return std::ranges::any_of(records.transactions().entries(), [](const auto& entry) {
+            return entry.second.state == RecordState::prepared;
+        });
     };
     // All coordinators have failed.
     State alone = state;

@@ -32,6 +32,8 @@ struct Scenario {
     };
     Vote vote = Vote::memory;
     bool edits = false;  // somebody may edit the auction once
+    // The requests are tries of one request, so none may commit after a veto of another.
+    bool are_tries = false;
 
     static std::vector<Scenario> all();
 };

@@ -1,6 +1,7 @@
 #include "services/auction/api/transactions/ballot_box.h"
 
 #include <algorithm>
+#include <limits>
 #include <optional>
 #include <utility>
 
@@ -71,6 +72,15 @@ Response not_begun() {
     return JSONResponse::unavailable("the transaction cannot begin yet, try again");
 }
 
+constexpr const char* outdated_reason = "another try of the request may have been vetoed";
+
+// A gateway that still waits for this response sends its request again, with the newer index.
+Response outdated_try(const AuctionBook& book) {
+    Response response = JSONResponse::error({409, "aborted"}, outdated_reason);
+    response.headers.set("Gavel-Index", std::to_string(book.last_index()));
+    return response;
+}
+
 // Every node would give this response.
 Response lacks_participant(const std::string& name, const std::string& coordinator) {
     Response response = JSONResponse::unavailable(
@@ -95,6 +105,12 @@ struct BallotBox::Vote {
     bool has_added_participants = false;
     std::optional<Command> agreed = {};  // without its ballot; nothing: the vote is to abort
     std::string refusal = {};            // for the record; "": there is none
+    std::uint64_t sent_after = 0;        // the log had this entry before the request was sent
+
+    // The client may have received a veto since, while this try was stuck in a stopped process.
+    bool is_outdated(const AuctionBook& book) const {
+        return book.transactions().has_abort_since(sent_after, ballot);
+    }
 };
 
 Task<Response> BallotBox::run_write(const JSONRequest& message,
@@ -127,7 +143,9 @@ Task<Response> BallotBox::vote(JSONRequest message, Ballot ballot, std::int64_t 
         co_return lacks_participant(name, text_member(message.object(), "coordinator"));
     }
     const auto vote = std::make_shared<Vote>();
-    vote->has_added_participants = message.object().at("transaction").value("needs_action", false);
+    const nlohmann::json& transaction = message.object().at("transaction");
+    vote->has_added_participants = transaction.value("needs_action", false);
+    vote->sent_after = transaction.value("sent_after", std::numeric_limits<std::uint64_t>::max());
     ballot.began_us = house_.clock().now_us();
     // Added participants are asked after this vote, and get the whole time again.
     ballot.deadline_us = ballot.began_us + vote_time_us * (vote->has_added_participants ? 2 : 1);
@@ -147,10 +165,15 @@ Task<Response> BallotBox::vote(JSONRequest message, Ballot ballot, std::int64_t 
     const LogResult begun = co_await submit_command(house_, std::move(begin));
     if (!begun.outcome) co_return answer_for(begun.error);
     if (begun.outcome->code != OutcomeCode::prepared) co_return not_begun();
-    if (!house_.live().book().first_outcome(*vote->agreed)) co_return response;
-    // The first transaction of a repeated request was committed while this one was on its way.
-    record_abort(vote->ballot, repeated_key_reason, "");
-    co_return not_begun();
+    // Another try of the request may have been decided while this entry was on its way.
+    const AuctionBook& book = house_.live().book();
+    if (book.first_outcome(*vote->agreed)) {
+        record_abort(vote->ballot, repeated_key_reason, "");
+        co_return not_begun();
+    }
+    if (!vote->is_outdated(book)) co_return response;
+    record_abort(vote->ballot, outdated_reason, "");
+    co_return outdated_try(book);
 }
 
 Response BallotBox::check(Vote& vote, const Command& command, const Render& render) const {
@@ -172,6 +195,7 @@ Response BallotBox::check(Vote& vote, const Command& command, const Render& rend
     }
     vote.ballot.key_hash = TransactionTable::key_hash(command);
     if (book.transactions().has_begun_with_key_of(vote.ballot)) return not_begun();
+    if (vote.is_outdated(book)) return outdated_try(book);
     vote.agreed = command;
     vote.agreed->ballot = {};
     // The vote comes first, because the coordinator recognises it by the start of the body.

@@ -140,7 +140,7 @@ class TransactionsHandler : public SubjectHandler {
         const auto unfinished = request.query_number("unfinished", 1).value_or(0) != 0;
         auto list = nlohmann::json::array();
         for (const auto& [id, entry] :
-             unfinished ? table.unfinished(limit) : table.newest(before, limit)) {
+             unfinished ? table.unfinished(limit, before) : table.newest(before, limit)) {
             list.push_back(transaction_json(id, *entry, book.public_clock()));
         }
         const std::int64_t now_us = book.public_clock().at(house_.clock().now_us());

@@ -167,14 +167,25 @@ std::vector<TransactionTable::Listed> TransactionTable::newest(std::uint64_t bef
     return list;
 }
 
-std::vector<TransactionTable::Listed> TransactionTable::unfinished(std::size_t max_count) const {
+std::vector<TransactionTable::Listed> TransactionTable::unfinished(
+    std::size_t max_count, std::uint64_t before_index) const {
     std::vector<Listed> list;
-    for (const auto index : unfinished_) {
-        if (list.size() == max_count) break;
+    auto next = unfinished_.lower_bound(before_index);
+    while (next != unfinished_.begin() && list.size() < max_count) {
+        const std::uint64_t index = *--next;
         const std::string& transaction = listed_.at(index);
         list.emplace_back(transaction, find(transaction));
     }
     return list;
+}
+
+bool TransactionTable::has_abort_since(std::uint64_t index, const Ballot& ballot) const {
+    return std::any_of(listed_.upper_bound(index), listed_.end(), [&](const auto& listed) {
+        const Entry& entry = entries_.at(listed.second);
+        if (entry.state != State::aborted || !entry.has_added_participants) return false;
+        if (ballot.kind != Ballot::Kind::create) return entry.vote.auction_id == ballot.lot;
+        return entry.details.creates && entry.details.name == ballot.name;
+    });
 }
 
 TransactionTable::Entry& TransactionTable::insert(const std::string& transaction, Entry entry) {

@@ -103,8 +103,11 @@ class TransactionTable {
     using Listed = std::pair<std::string, const Entry*>;
     // The transactions that began before this entry of the log, the newest first.
     std::vector<Listed> newest(std::uint64_t before_index, std::size_t max_count) const;
-    // The decided ones that still need a finish, the oldest first.
-    std::vector<Listed> unfinished(std::size_t max_count) const;
+    // Likewise, but only the decided ones that still need a finish.
+    std::vector<Listed> unfinished(std::size_t max_count, std::uint64_t before_index = ~0ULL) const;
+    // True if a transaction with added participants about the ballot's lot began after this entry,
+    // and was aborted. A new lot is recognised by its name.
+    bool has_abort_since(std::uint64_t index, const Ballot& ballot) const;
 
     // REQUIRES: it is not known, and not full().
     void begin(const Ballot& ballot, std::uint64_t index);
