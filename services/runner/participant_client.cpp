@@ -11,7 +11,11 @@ namespace {
 constexpr std::size_t max_participant_connections = 16;  // further requests wait
 
 ServiceResult participant_result(WebResponse answer) {
-    if (answer.failure != WebResponse::Failure::none) return {ServiceFailure::lost, {}};
+    if (answer.failure != WebResponse::Failure::none) {
+        ServiceResult failed{ServiceFailure::lost, {}};
+        failed.response.body = to_string(answer.failure);
+        return failed;
+    }
     return {ServiceFailure::none, JSONResponse::rendered(answer.status, std::move(answer.body))};
 }
 

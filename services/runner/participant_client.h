@@ -15,7 +15,7 @@ namespace gavel {
 
 // Calls an added participant of two-phase commit: one ordinary HTTP or HTTPS request for each
 // message. It sends neither the headers nor the caller of a request, and so no secret but the
-// participant's own token.
+// participant's own token. After a failure, the body of the result's response names the cause.
 //
 // Each request has a new connection, because idle ones would occupy all threads of a simple server.
 // Loop thread only. Borrows the host.

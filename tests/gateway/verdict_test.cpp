@@ -149,6 +149,15 @@ TEST_CASE("a silent added participant is named, and stops writes if no coordinat
     CHECK(verdict_on(facts) == "down participant_silent:fraud");
 }
 
+TEST_CASE("unacknowledged decisions are a problem of their own unless the participant is silent") {
+    HealthFacts facts = facts_of_nodes("Lff");
+    facts.coordinators = {{"a", true, true}};
+    facts.unacknowledged_decisions = {{"fraud", "it responds with status 404"}};
+    CHECK(verdict_on(facts) == "degraded decisions_unacknowledged:fraud");
+    facts.silent_participants = {{"fraud", 1}};
+    CHECK(verdict_on(facts) == "down participant_silent:fraud");
+}
+
 TEST_CASE("the events have each change once, and no address for strangers") {
     HealthEvents events;
     for (const std::int64_t time : {1, 2}) {

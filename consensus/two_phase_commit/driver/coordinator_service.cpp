@@ -1,6 +1,7 @@
 #include "consensus/two_phase_commit/driver/coordinator_service.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "common/base/json.h"
@@ -25,6 +26,9 @@ constexpr std::int64_t commit_time_ms = 5'000;
 constexpr std::int64_t message_timeout_ms = 2'000;
 // After this time another coordinator completes a commit.
 constexpr double take_over_after_s = 2;
+// After this time the verdict reports a decision that an added participant has not acknowledged.
+constexpr double overdue_after_s = 10;
+constexpr std::size_t unfinished_page = 100;
 // The delay of the commits to the other participants, and of `finished` after their answers. Both
 // delays together must be shorter than take_over_after_s.
 constexpr std::int64_t delay_ms = 500;
@@ -65,6 +69,19 @@ Message answer_to(const Message& sent, MessageType type) {
     answer.to = sent.from;
     answer.id = sent.id;
     return answer;
+}
+
+constexpr const char* no_answer_in_time = "it did not answer in time";
+
+// REQUIRES: the call has not had the expected response
+std::string cause_of(const ServiceResult& result) {
+    if (result.ok()) return "it responds with status " + std::to_string(result.response.status);
+    if (!result.response.body.empty()) return result.response.body;
+    return result.failure == ServiceFailure::timed_out ? no_answer_in_time : "it cannot be reached";
+}
+
+Response too_many_transactions() {
+    return JSONResponse::unavailable("too many transactions are under way, try again");
 }
 
 // Another coordinator would wait for the same participant, so the gateway does not try one.
@@ -152,8 +169,13 @@ Response CoordinatorService::readiness() const {
     if (!is_ready_) return ready_unless("the records cannot be read yet");
     if (added_.empty()) return ready_unless("");
     if (!is_registered_) return ready_unless("the added participants are not in the log yet");
-    return JSONResponse(200,
-                        {{"status", "ready"}, {"silent", silence_.silent(scheduler_.now_us())}});
+    const auto causes = watch_.silent(scheduler_.now_us());
+    json body{{"status", "ready"}, {"silent", json::array()}, {"causes", causes}};
+    for (const std::string& name : causes | std::views::keys) body["silent"].push_back(name);
+    if (is_newest_overdue_ || is_older_overdue_) {
+        body["unacknowledged"] = watch_.not_acknowledging(scheduler_.now_us());
+    }
+    return JSONResponse(200, body);
 }
 
 void CoordinatorService::start() {
@@ -177,15 +199,23 @@ void CoordinatorService::begin(const JSONRequest& request, const Responder& resp
         throw bad_request(R"(kind must be "create", "close" or "write")");
     }
     if (!added_.empty() && !is_registered_) {
-        return respond(JSONResponse::unavailable(
-            "added participants can vote only when all nodes of the cluster are upgraded"));
+        return respond(
+            JSONResponse::unavailable("the added participants are not in the log yet, try again"));
     }
-    if (calls_.size() >= limits::max_prepared_transactions) {
-        respond(JSONResponse::unavailable("too many transactions are under way, try again"));
-        return;
+    if (calls_.size() + connections_.waiting_transactions() >= limits::max_prepared_transactions) {
+        return respond(too_many_transactions());
     }
     const std::int64_t last_try_us = scheduler_.now_us() + commit_time_ms * 1'000;
-    begin_transaction(std::make_shared<Call>(Call{relayed(request), action, respond, last_try_us}));
+    auto call = std::make_shared<Call>(Call{relayed(request), action, respond, last_try_us});
+    if (added_.empty()) return begin_transaction(call);
+    connections_.add_transaction(
+        [this, waiting = std::move(call)](ConnectionQueue::Turn turn) {
+            if (!turn) return waiting->respond(too_many_transactions());
+            waiting->turn = std::move(turn);
+            begin_transaction(waiting);
+        },
+        scheduler_.now_us());
+    pump();
 }
 
 void CoordinatorService::read(const JSONRequest& request, const Responder& respond) {
@@ -262,7 +292,11 @@ void CoordinatorService::finish(const Result& result) {
     for (const auto& name : result.names) {
         if (added_.contains(name)) {
             lacks_added = true;
-            silence_.note_vote(name, false, scheduler_.now_us());
+            const auto& cause =
+                call->failed_votes.try_emplace(name, no_answer_in_time).first->second;
+            message_logger("two_phase")
+                ->warn("transaction {}: {} did not vote, because {}", result.id, name, cause);
+            watch_.note_missing_vote(name, cause, scheduler_.now_us());
         } else if (name != record_owner_) {
             absent_.insert(name);
         }
@@ -289,7 +323,7 @@ void CoordinatorService::append_to(MetricsPage& page) const {
     count_by("aborted", aborted_);
     count_by("unknown", unknown_);
     page.gauge("gavel_transactions_waiting", "Clients that wait for a decision.", {},
-               static_cast<double>(calls_.size()));
+               static_cast<double>(calls_.size() + connections_.waiting_transactions()));
 }
 
 // ---- absent participants and unfinished transactions -------------------------------------------
@@ -308,39 +342,72 @@ void CoordinatorService::check_services() {
                                             absent_.erase(name);
                                     }));
     }
-    // A participant needs no route for this probe, so only the statuses of proxies and the refusal
-    // of its token count as silence.
-    for (const auto& name : added_) {
-        const auto note = [this, name](const ServiceResult& result) {
-            const int status = result.response.status;
-            silence_.note_probe(name,
-                                result.ok() && status != 401 && (status < 502 || status > 504));
-        };
-        participants_.at(name).send(
-            {.method = "GET", .target = "/readyz", .timeout_ms = options_.vote_time_ms},
-            lifetime_.guard(note));
-    }
-    read_unfinished();
+    for (const auto& name : added_) probe(name);
+    read_unfinished(0);
 }
 
-void CoordinatorService::read_unfinished() {
+// A participant needs no route for this probe, so only the statuses of proxies and the refusal of
+// its token count as silence.
+void CoordinatorService::probe(const std::string& added) {
+    if (!probed_.insert(added).second) return;
+    const auto note = [this, added](const ServiceResult& result) {
+        probed_.erase(added);
+        const int status = result.response.status;
+        const bool answers = result.ok() && status != 401 && (status < 502 || status > 504);
+        watch_.note_probe(added, answers ? "" : cause_of(result));
+    };
+    participants_.at(added).send(
+        {.method = "GET", .target = "/readyz", .timeout_ms = options_.vote_time_ms},
+        lifetime_.guard(note));
+}
+
+void CoordinatorService::read_unfinished(std::uint64_t before) {
     ServiceRequest request;
     request.method = "GET";
-    request.target = "/transactions?unfinished=1&added=1&level=none";
+    // Without `added`, a node of release 0.8 omits the transactions of added participants.
+    request.target =
+        "/transactions?unfinished=1&added=1&level=none&limit=" + std::to_string(unfinished_page);
+    if (before != 0) request.target += "&before=" + std::to_string(before);
     request.timeout_ms = message_timeout_ms;
     request.idempotent = true;
-    record_owner().send(std::move(request), lifetime_.guard([this](const ServiceResult& result) {
+    const auto take_page = [this, before](const ServiceResult& result) {
         is_ready_ = result.ok() && result.response.status == 200;
         if (!is_ready_) return;
         try {
             const json page = parse_json(result.response.body);
             register_added(page);
             take_over(page);
+            continue_after(page, before);
         } catch (const json::exception& error) {
             message_logger("two_phase")->error("the records cannot be read: {}", error.what());
         }
         pump();
-    }));
+    };
+    record_owner().send(std::move(request), lifetime_.guard(take_page));
+}
+
+// Each round repeats the newest decisions and the next page of the older ones. So decisions that
+// are never acknowledged keep neither newer nor older ones from being repeated.
+void CoordinatorService::continue_after(const json& page, std::uint64_t before) {
+    const json& records = page.at("transactions");
+    const double overdue_s = page.at("time").get<double>() - overdue_after_s;
+    const bool is_overdue = std::ranges::any_of(records, [overdue_s](const json& record) {
+        return record.at("decided").get<double>() < overdue_s;
+    });
+    const std::uint64_t next =
+        records.size() < unfinished_page ? 0 : records.back().at("position").get<std::uint64_t>();
+    if (before != 0) {
+        is_older_overdue_ = is_overdue;
+        next_unfinished_ = next;
+        return;
+    }
+    is_newest_overdue_ = is_overdue;
+    if (next == 0) {
+        is_older_overdue_ = false;
+        next_unfinished_ = 0;
+    } else if (connections_.waiting_repetitions() < 2 * unfinished_page) {
+        read_unfinished(next_unfinished_ != 0 ? next_unfinished_ : next);
+    }
 }
 
 // A coordinator removes participants only at its start. Otherwise two coordinators with one name
@@ -389,28 +456,34 @@ void CoordinatorService::take_over(const json& page) {
 
 void CoordinatorService::pump() {
     if (std::exchange(pumping_, true)) return;
-    for (auto output = coordinator_.take_output(); !output.empty();
-         output = coordinator_.take_output()) {
-        for (const auto& message : output.handovers) {
-            log_sent(message, "voting", "decision");
-            log_received(message, "voting", "decision");
-            const auto call = calls_.find(message.id);
-            if (call != calls_.end()) enter_phase(*call->second, "phase_decision");
-        }
-        for (const auto& message : output.messages) {
-            const bool is_after_decision =
-                message.type == MessageType::finished ||
-                (message.type == MessageType::global_commit && message.to != record_owner_ &&
-                 !added_.contains(message.to));
-            if (is_after_decision) {
-                send_later(message);
-            } else {
-                send(message);
-            }
-        }
-        for (const auto& result : output.results) finish(result);
+    while (true) {
+        const Coordinator::Output output = coordinator_.take_output();
+        dispatch(output);
+        if (output.empty() && !connections_.start_next(scheduler_.now_us())) break;
     }
     pumping_ = false;
+}
+
+void CoordinatorService::dispatch(const Coordinator::Output& output) {
+    for (const auto& message : output.handovers) {
+        log_sent(message, "voting", "decision");
+        log_received(message, "voting", "decision");
+        const auto call = calls_.find(message.id);
+        if (call != calls_.end()) enter_phase(*call->second, "phase_decision");
+    }
+    for (const auto& message : output.messages) {
+        const bool is_after_decision =
+            message.type == MessageType::finished ||
+            (message.type == MessageType::global_commit && message.to != record_owner_);
+        if (!added_.contains(message.to)) {
+            is_after_decision ? send_later(message) : send(message);
+        } else if (message.type == MessageType::vote_request) {
+            send_to_added(message, request_for_added(message), false, calls_.at(message.id)->turn);
+        } else {
+            queue_decision(message);
+        }
+    }
+    for (const auto& result : output.results) finish(result);
 }
 
 // No client waits for messages after the decision. Sent together, they cost the record owner fewer
@@ -446,7 +519,6 @@ ServiceRequest CoordinatorService::request_for_added(const Message& message) con
 }
 
 ServiceRequest CoordinatorService::request_for(const Message& message) {
-    if (added_.contains(message.to)) return request_for_added(message);
     ServiceRequest request;
     json body = {{"coordinator", options_.name}};
     const auto call = calls_.find(message.id);
@@ -457,7 +529,7 @@ ServiceRequest CoordinatorService::request_for(const Message& message) {
         if (is_for_client) {
             request = call->second->request;
             transaction = call->second->action;
-            transaction["takes_ballot"] = true;
+            transaction["takes_ballot"] = true;  // or a node of release 0.8 would lock the lot
             transaction["needs_action"] = !added_.empty();
             if (!added_.empty()) request.takes_stream = false;  // the action can be long
         }
@@ -468,17 +540,11 @@ ServiceRequest CoordinatorService::request_for(const Message& message) {
     } else {
         body["transaction_id"] = message.id;
     }
-    const bool has_ballot = is_for_client && message.type != MessageType::vote_request &&
-                            !call->second->ballot.is_null();
+    const bool has_ballot = is_for_client && !call->second->ballot.is_null();
     if (has_ballot) body["ballot"] = call->second->ballot;
-    if (message.type == MessageType::global_commit && has_ballot) {
+    if (message.type == MessageType::global_commit && is_for_client) {
         request = call->second->request;
         body["transaction"] = call->second->action;
-    } else if (message.type == MessageType::global_commit && is_for_client) {
-        request.takes_stream = true;
-        if (const auto prefer = call->second->request.headers.find("Prefer")) {
-            request.headers.set("Prefer", std::string(*prefer));
-        }
     } else if (message.type == MessageType::global_abort) {
         body["reason"] = message.reason;
         body["refused_by"] = message.refused_by;
@@ -504,38 +570,71 @@ void CoordinatorService::send(const Message& message) {
     log_sent(message);
     participants_.at(message.to)
         .send(request_for(message), lifetime_.guard([this, message](ServiceResult result) {
-            std::optional<Message> answer;
-            if (result.ok()) {
-                answer = added_.contains(message.to)
-                             ? read_answer_of_added(message, result.response)
-                             : read_answer(message, result.response);
-            }
-            if (answer) {
-                log_received(*answer);
-                coordinator_.step(*answer);
-            } else {
-                coordinator_.unanswered(message);
-            }
-            pump();
+            take_answer(message,
+                        result.ok() ? read_answer(message, result.response) : std::nullopt);
         }));
 }
 
-std::optional<Message> CoordinatorService::read_answer_of_added(const Message& sent,
-                                                                const Response& response) {
+void CoordinatorService::queue_decision(const Message& message) {
+    const bool is_repetition = !calls_.contains(message.id);
+    const bool has_room = connections_.add_decision(
+        message.to, message.id, is_repetition,
+        [this, message, is_repetition,
+         request = request_for_added(message)](ConnectionQueue::Turn turn) {
+            send_to_added(message, request, is_repetition, std::move(turn));
+        });
+    if (!has_room) coordinator_.unanswered(message);
+}
+
+void CoordinatorService::send_to_added(const Message& message, ServiceRequest request,
+                                       bool is_repetition, ConnectionQueue::Turn turn) {
+    log_sent(message);
+    auto answered = [this, message, is_repetition,
+                     connection = std::move(turn)](const ServiceResult& result) mutable {
+        connection.reset();
+        const auto answer = read_answer_of_added(message, result);
+        if (answer) return take_answer(message, *answer);
+        if (is_repetition) {
+            watch_.note_failed_repetition(message.to, answer.error(), scheduler_.now_us());
+        } else if (message.type != MessageType::vote_request) {
+            message_logger("two_phase")
+                ->warn("transaction {}: {} did not acknowledge the decision, because {}",
+                       message.id, message.to, answer.error());
+        } else if (const auto call = calls_.find(message.id); call != calls_.end()) {
+            call->second->failed_votes[message.to] = answer.error();
+        }
+        take_answer(message, std::nullopt);
+    };
+    participants_.at(message.to).send(std::move(request), lifetime_.guard(std::move(answered)));
+}
+
+void CoordinatorService::take_answer(const Message& sent, const std::optional<Message>& answer) {
+    if (answer) {
+        log_received(*answer);
+        coordinator_.step(*answer);
+    } else {
+        coordinator_.unanswered(sent);
+    }
+    pump();
+}
+
+std::expected<Message, std::string> CoordinatorService::read_answer_of_added(
+    const Message& sent, const ServiceResult& result) {
+    if (!result.ok()) return std::unexpected(cause_of(result));
+    const Response& response = result.response;
     if (sent.type != MessageType::vote_request) {
-        if (!is_success(response.status)) return std::nullopt;
+        if (!is_success(response.status)) return std::unexpected(cause_of(result));
         return answer_to(sent, MessageType::acknowledgement);
     }
     const json body = response.status == 200 ? try_parse_json(response.body) : json();
     const std::string vote = text_in(body, "vote");
     if (vote != "commit" && vote != "abort") {
-        message_logger("two_phase")
-            ->warn("transaction {}: the response of {} is not a vote (status {})", sent.id, sent.to,
-                   response.status);
-        if (response.status < 500) silence_.note_wrong_answer(sent.to);
-        return std::nullopt;
+        const std::string cause =
+            "its response is not a vote (status " + std::to_string(response.status) + ")";
+        if (response.status < 500) watch_.note_wrong_answer(sent.to, cause);
+        return std::unexpected(cause);
     }
-    silence_.note_vote(sent.to, true, scheduler_.now_us());
+    watch_.note_vote(sent.to);
     if (vote == "commit") return answer_to(sent, MessageType::vote_commit);
     Message veto = answer_to(sent, MessageType::vote_abort);
     veto.reason = utf8_prefix(text_in(body, "reason"), max_reason_bytes);
@@ -549,11 +648,12 @@ std::optional<Message> CoordinatorService::read_answer_of_added(const Message& s
 std::optional<Message> CoordinatorService::read_answer(const Message& sent, Response& response) {
     const bool is_record_owner = sent.to == record_owner_;
     const bool is_vote = sent.type == MessageType::vote_request;
-    // A 503 of the record owner is the answer to the client; a 503 of another participant is no
-    // vote.
-    if (response.status == 504 || (response.status == 503 && !(is_vote && is_record_owner))) {
-        return std::nullopt;
-    }
+    // The client gets a 503 of the record owner, and a 504 that another try would get too. From
+    // another participant these are no vote.
+    const bool is_unknown = response.status == 504;
+    const bool is_for_client =
+        is_vote && is_record_owner && (!is_unknown || response.headers.find(final_header));
+    if ((is_unknown || response.status == 503) && !is_for_client) return std::nullopt;
     const auto found = calls_.find(sent.id);
     Call* const call = found != calls_.end() ? found->second.get() : nullptr;
     if (is_vote && is_vote_to_commit(response)) {
@@ -568,7 +668,8 @@ std::optional<Message> CoordinatorService::read_answer(const Message& sent, Resp
     if (is_vote) {
         Message refusal = answer_to(sent, MessageType::vote_abort);
         refusal.reason = text_in(small_object(response), "error");
-        response.headers.remove(final_header);  // another coordinator may get the vote
+        if (!is_unknown)
+            response.headers.remove(final_header);  // another coordinator may get the vote
         // The record owner answers with success when it has done the same request before.
         if (!is_record_owner && is_success(response.status))
             response = JSONResponse::error(409, refusal.reason);

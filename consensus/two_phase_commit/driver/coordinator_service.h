@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -15,7 +16,8 @@
 #include "common/runtime/lifetime.h"
 #include "common/runtime/scheduler.h"
 #include "consensus/two_phase_commit/coordinator.h"
-#include "consensus/two_phase_commit/driver/silence_watch.h"
+#include "consensus/two_phase_commit/driver/connection_queue.h"
+#include "consensus/two_phase_commit/driver/participant_watch.h"
 
 namespace gavel::two_phase {
 
@@ -42,10 +44,13 @@ bool is_vote_to_commit(const Response& response);
 //     GET  /transactions/<id>
 //     POST /transactions/<id>/inquiry   the decision for a participant: {"decision": "commit"},
 //                                       "abort", "pending" or "unknown"
-//     GET  /livez, /readyz              the second lists the `silent` added participants
+//     GET  /livez, /readyz              the second lists the added participants that are `silent`,
+//                                       with their `causes`, and those with `unacknowledged`
+//                                       decisions
 //
 // POST /transactions has the headers and the answers that the same request has at the auction
-// service. It needs the cluster's secret.
+// service. It needs the cluster's secret. Its body may have `sent_after`, which the auction service
+// reads (services/gateway/backend/transaction_client.h).
 //
 // A service of Gavel that does not vote is left out of later transactions until its GET /readyz
 // succeeds, and the client's request is repeated without it. That is safe because the services
@@ -61,6 +66,7 @@ class CoordinatorService : public JSONRequestHandler {
     };
     struct Participant {
         std::string name;
+        // If a call of an added participant fails, the response's body may name the cause.
         ServiceClient& client;
         bool is_added = false;
     };
@@ -79,14 +85,16 @@ class CoordinatorService : public JSONRequestHandler {
         nlohmann::json action;   // the "kind" and its parameters
         Responder respond;
         std::int64_t last_try_us = 0;  // the request is not repeated after this time
-        Response answer = {};          // of the record owner, or of the participant that refused
-        const char* phase = nullptr;   // for the trace; null outside a transaction
+        ConnectionQueue::Turn turn = {};
+        Response answer = {};         // of the record owner, or of the participant that refused
+        const char* phase = nullptr;  // for the trace; null outside a transaction
         std::int64_t phase_began_us = 0;
         // These three are of the record owner's vote to commit.
         std::string warning = {};
-        nlohmann::json ballot = {};        // null: the record owner has prepared the transaction
+        nlohmann::json ballot = {};
         nlohmann::json voted_action = {};  // for the added participants
         bool is_refused = false;           // `answer` is the record owner's refusal of the commit
+        std::map<std::string, std::string> failed_votes = {};  // the causes, by added participant
     };
 
     void begin(const JSONRequest& request, const Responder& respond);
@@ -99,18 +107,29 @@ class CoordinatorService : public JSONRequestHandler {
     void finish(const Result& result);
     void tick();
     void check_services();
-    void read_unfinished();
+    void probe(const std::string& added);
+    // Reads the decisions that still need an acknowledgement, of the transactions that began before
+    // this position; with 0, of the newest ones.
+    void read_unfinished(std::uint64_t before);
+    void continue_after(const nlohmann::json& page, std::uint64_t before);
     void register_added(const nlohmann::json& page);
     void take_over(const nlohmann::json& page);
     Response readiness() const;
     void pump();
+    void dispatch(const Coordinator::Output& output);
     void send(const Message& message);
+    void queue_decision(const Message& message);
+    void send_to_added(const Message& message, ServiceRequest request, bool is_repetition,
+                       ConnectionQueue::Turn turn);
+    void take_answer(const Message& sent, const std::optional<Message>& answer);
     void send_later(const Message& message);
     ServiceRequest request_for(const Message& message);
     ServiceRequest request_for_added(const Message& message) const;
     // Nothing if the response is no answer to the message.
     std::optional<Message> read_answer(const Message& sent, Response& response);
-    std::optional<Message> read_answer_of_added(const Message& sent, const Response& response);
+    // The error is the cause, as in ParticipantWatch.
+    std::expected<Message, std::string> read_answer_of_added(const Message& sent,
+                                                             const ServiceResult& result);
 
     const Options options_;
     Scheduler& scheduler_;
@@ -119,7 +138,13 @@ class CoordinatorService : public JSONRequestHandler {
     std::map<std::string, ServiceClient&> participants_;
     std::set<std::string> absent_;
     std::set<std::string> added_;
-    SilenceWatch silence_;
+    std::set<std::string> probed_;  // the added participants whose probe is under way
+    ParticipantWatch watch_;
+    ConnectionQueue connections_;
+    std::uint64_t next_unfinished_ = 0;  // where the next page of older ones begins; 0: at the top
+    // Whether the newest page, and the last older one, had a decision that has waited long.
+    bool is_newest_overdue_ = false;
+    bool is_older_overdue_ = false;
     // The auction service knows added_, and so refuses writes on which they have not voted.
     bool is_registered_ = false;
     bool is_registering_ = false;

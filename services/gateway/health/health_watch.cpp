@@ -32,6 +32,22 @@ json problems_json(const std::vector<HealthProblem>& problems) {
     return list;
 }
 
+// `reported` has a text for each added participant.
+void add_causes(std::map<std::string, std::string>& causes, const json& reported) {
+    if (!reported.is_object()) return;
+    for (const auto& [name, cause] : reported.items()) {
+        if (cause.is_string()) causes[name] = cause.get<std::string>();
+    }
+}
+
+void describe_causes(json& problems, const char* code,
+                     const std::map<std::string, std::string>& causes) {
+    for (json& problem : problems) {
+        const auto cause = causes.find(text_member(problem, "subject"));
+        if (problem["code"] == code && cause != causes.end()) problem["cause"] = cause->second;
+    }
+}
+
 }  // namespace
 
 HealthWatch::HealthWatch(Parts parts)
@@ -118,6 +134,8 @@ std::vector<SharedProbe::Target> HealthWatch::coordinators_and_setup() const {
 void HealthWatch::note_coordinators_and_setup(const Answers& answers) {
     facts_.coordinators.clear();
     facts_.silent_participants.clear();
+    facts_.causes_of_silence.clear();
+    facts_.unacknowledged_decisions.clear();
     for (std::size_t i = 0; i < parts_.coordinators.size(); ++i) {
         facts_.coordinators.push_back(
             {parts_.coordinators[i].address, answers[i].status != 0, answers[i].ok()});
@@ -125,6 +143,8 @@ void HealthWatch::note_coordinators_and_setup(const Answers& answers) {
         for (const json& name : readiness["silent"]) {
             if (name.is_string()) ++facts_.silent_participants[name.get<std::string>()];
         }
+        add_causes(facts_.causes_of_silence, readiness["causes"]);
+        add_causes(facts_.unacknowledged_decisions, readiness["unacknowledged"]);
     }
     json setup = answers.back().object();
     facts_.is_setup_known = parts_.setup == nullptr || setup["problems"].is_array();
@@ -187,7 +207,9 @@ json HealthWatch::describe(Reader reader) const {
             json{{"url", reader == Reader::manager ? one.name : ""}, {"reachable", one.answers}});
     }
     if (reader == Reader::anybody) return body;
-    body["health"]["problems"] = problems_json(verdict.problems);
+    json& problems = body["health"]["problems"] = problems_json(verdict.problems);
+    describe_causes(problems, "participant_silent", facts_.causes_of_silence);
+    describe_causes(problems, "decisions_unacknowledged", facts_.unacknowledged_decisions);
     return body;
 }
 

@@ -119,6 +119,9 @@ class HealthJudge {
             add({"participant_silent", name},
                 stops_all ? HealthState::down : HealthState::degraded);
         }
+        for (const auto& [name, cause] : facts_.unacknowledged_decisions) {
+            if (!facts_.silent_participants.contains(name)) add({"decisions_unacknowledged", name});
+        }
     }
 
     void check_provider(HealthFacts::Provider provider, const char* code, const char* name) {

@@ -61,6 +61,9 @@ struct HealthFacts {
     std::vector<Service> coordinators;
     // The added participants, each with the number of coordinators that get no answer from it.
     std::map<std::string, std::size_t> silent_participants;
+    // By added participant: why it is silent, and why decisions stay unacknowledged.
+    std::map<std::string, std::string> causes_of_silence;
+    std::map<std::string, std::string> unacknowledged_decisions;
     Provider mail = Provider::fine;
     Provider cards = Provider::fine;
     bool is_restore_unconfirmed = false;

@@ -1,6 +1,7 @@
 #include "services/gateway/lots/bulk_create.h"
 
 #include <algorithm>
+#include <deque>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -24,6 +25,9 @@ namespace {
 constexpr std::size_t large_body_bytes = std::size_t{128} * 1024;
 constexpr std::size_t lots_in_group = 25;
 constexpr std::int64_t pause_before_group_ms = 1;
+// A coordinator has about this many votes of an added participant under way. Further lots wait
+// here, where their time limits have not begun yet.
+constexpr std::size_t max_lots_in_votes = 12;
 
 class BulkCreate {
   public:
@@ -37,11 +41,16 @@ class BulkCreate {
     static Task<Response> run(Scheduler* loop, WritePath* writes, JSONRequest request) {
         const bool is_large = request.body().size() > large_body_bytes;
         BulkCreate bulk(*writes, std::move(request));
-        std::vector<Task<>> under_way;
+        std::deque<Task<>> under_way;
         for (std::size_t number = 0; number < bulk.items_.size(); ++number) {
             if (!bulk.items_[number].contains("lot_number")) {
                 for (const Task<>& earlier : under_way) co_await earlier;
                 under_way.clear();
+            }
+            if (writes->has_coordinator() && under_way.size() == max_lots_in_votes) {
+                const Task<>& oldest = under_way.front();
+                co_await oldest;
+                under_way.pop_front();
             }
             if (is_large && number % lots_in_group == 0) {
                 co_await pause_ms(*loop, pause_before_group_ms);

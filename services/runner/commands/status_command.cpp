@@ -43,8 +43,9 @@ int print_status(std::ostream& out, std::ostream& errors) {
         out << *state << '\n';
         for (const auto& problem : health.value("problems", nlohmann::json::array())) {
             const std::string subject = text_member(problem, "subject");
+            const std::string cause = text_member(problem, "cause");
             out << "  " << text_member(problem, "code") << (subject.empty() ? "" : ": ") << subject
-                << '\n';
+                << (cause.empty() ? "" : ", because ") << cause << '\n';
         }
         if (state != names.begin()) {
             if (!health.contains("problems"))

@@ -4,10 +4,12 @@
 from __future__ import annotations
 
 import json
+import re
 import signal
 import ssl
 import subprocess
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 from harness.gavel_process import CLUSTER_TOKEN, OPERATOR, Platform, die_with_the_test
@@ -15,13 +17,12 @@ from harness.participant import (COMMIT, FRAUD_CHECK, Participant, add_participa
                                  port_of_fraud_check)
 from harness.program import extended, main
 from harness.raft_test import RaftTest
-from harness.waiting import limit_s, wait_for
+from harness.waiting import limit_s, wait_for, wait_until
 
 ADMIN_TOKEN = "the token of the test's operator"
 ADMIN = {"Authorization": f"Bearer {ADMIN_TOKEN}"}
 LAMP = {"name": "Lamp", "starting_bid": 50}
 TUSK = {"name": "Ivory tusk", "starting_bid": 50}
-SILENT = {"code": "participant_silent", "subject": "fraud"}
 
 
 def refuse_ivory(action: dict) -> dict:
@@ -42,6 +43,49 @@ class ParticipantTest(RaftTest):
         self.addCleanup(released.set)
         fraud.decide = lambda action: COMMIT if released.wait(limit_s(60)) else {}
         return released
+
+    def problems(self, gavel: Platform) -> dict[str, str]:
+        """The causes of the participant's problems in the verdict, by their codes."""
+        health = gavel.call("GET", "/api/cluster", None, ADMIN).json["health"]
+        return {one["code"]: one.get("cause", "") for one in health["problems"]
+                if one["subject"] == "fraud"}
+
+    def veto_beside_frozen_coordinator(self, frozen_s: float) -> None:
+        """Six writes are vetoed while their first tries lie in a stopped coordinator. It continues
+        after this time, when the participant would agree."""
+        gavel, fraud = self.start(coordinators=2)
+        lots = [gavel.create()["id"] for _ in range(4)]
+        writes = [(method, path, body, ADMIN | key)
+                  for key, edited, closed in (({}, *lots[:2]),
+                                              ({"Idempotency-Key": "k"}, *lots[2:]))
+                  for method, path, body in (
+                      ("POST", "/api/auctions", {**TUSK, "name": f"Ivory {edited}"}),
+                      ("PATCH", f"/api/auctions/{edited}", {"name": "Ivory"}),
+                      ("POST", f"/api/auctions/{closed}/close", {}))]
+        before = [(one["name"], one["status"]) for one in gavel.auctions()]
+        used = gavel.processes[[body["coordinator"] for _, _, body in fraud.requests
+                                if "transaction" in body][-1]]
+
+        def counts() -> tuple[int, int]:
+            log = used.log()
+            return log.count("begins for request"), len(re.findall("is (aborted|committed)", log))
+
+        begun_before, _ = counts()
+        fraud.decide = lambda action: {"vote": "abort"}
+        used.signal(signal.SIGSTOP)
+        try:
+            with ThreadPoolExecutor(len(writes)) as pool:
+                for answer in pool.map(lambda write: gavel.call(*write), writes):
+                    self.assert_error(answer, 409, "vetoed", "fraud")
+            fraud.decide = lambda action: COMMIT
+            wait_until(time.time() + frozen_s)
+        finally:
+            used.signal(signal.SIGCONT)
+        wait_for(lambda: begun_before < (now := counts())[0] == now[1], 15,
+                 "the woken coordinator has finished its tries")
+        self.assertEqual([one["state"] for one in gavel.transactions()].count("COMMIT"), len(lots))
+        self.assertEqual([(one["name"], one["status"]) for one in gavel.auctions()], before)
+        self.assertEqual([gavel.call(*write).status for write in writes], [201, 200, 200] * 2)
 
     def assert_error(self, answer, status: int, code: str, text: str) -> None:
         self.assertEqual((answer.status, answer.headers.get("gavel-error")), (status, code),
@@ -115,11 +159,8 @@ class Votes(ParticipantTest):
         timed = gavel.call("POST", "/api/auctions", {**LAMP, "duration_seconds": 2}).json["auction"]
         fraud.is_silent = True
 
-        def health() -> dict:
-            return gavel.call("GET", "/api/cluster", None, ADMIN).json["health"]
-
-        wait_for(lambda: SILENT in health()["problems"], 15, "the verdict names it")
-        self.assertEqual(health()["state"], "down")
+        wait_for(lambda: "participant_silent" in self.problems(gavel), 15, "the verdict names it")
+        self.assertEqual(gavel.call("GET", "/api/cluster").json["health"]["state"], "down")
         for path, body in (("/api/auctions", LAMP), (f"/api/auctions/{lot}/close", {})) * 2:
             self.assert_error(gavel.call("POST", path, body), 503, "participant_silent", "fraud")
         self.assert_answer(gavel.bid(lot, "ann", 60), 200)
@@ -130,7 +171,25 @@ class Votes(ParticipantTest):
         self.assertEqual([fraud.decisions(one["id"]) for one in gavel.transactions()[:4]],
                          [{"global_abort"}] * 4)
         self.assert_answer(gavel.call("POST", "/api/auctions", LAMP), 201)
-        wait_for(lambda: SILENT not in health()["problems"], 15, "the verdict follows")
+        wait_for(lambda: not self.problems(gavel), 15, "the verdict follows")
+
+    def test_a_vetoed_write_has_no_effect_when_a_frozen_coordinator_wakes(self) -> None:
+        self.veto_beside_frozen_coordinator(1)
+
+    def test_a_slow_participant_agrees_to_a_whole_catalogue(self) -> None:
+        gavel, fraud = self.start(coordinators=1)
+
+        def agree_slowly(action: dict) -> dict:
+            time.sleep(0.3)
+            return COMMIT
+
+        fraud.decide = agree_slowly
+        sale = gavel.call("POST", "/api/sales", {"name": "Gala", "currency": "EUR"}, ADMIN)
+        lots = [{**LAMP, "sale_id": sale.json["sale"]["id"], "lot_number": str(number)}
+                for number in range(1, 201)]
+        bulk = gavel.call("POST", "/api/auctions/bulk", {"auctions": lots}, ADMIN)
+        self.assertEqual(bulk.json["created"], 200)
+        self.assertEqual(self.problems(gavel), {})
 
     def test_a_coordinator_that_starts_without_it_removes_it(self) -> None:
         gavel, _ = self.start(coordinators=2)
@@ -166,7 +225,7 @@ class Votes(ParticipantTest):
                              for one in gavel.transactions()[:2]), 10, "it acknowledges both")
 
     def test_it_is_called_over_https_if_its_certificate_is_trusted(self) -> None:
-        gavel = self.platform(coordinators=1)
+        gavel = self.platform(coordinators=1, environment={"ADMIN_TOKEN": ADMIN_TOKEN})
         pem = gavel.folder / "participant.pem"
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-keyout", pem,
                         "-out", pem, "-subj", "/CN=fraud",
@@ -178,12 +237,34 @@ class Votes(ParticipantTest):
         add_participant(gavel, f"fraud={fraud.url}")
         self.assert_answer(gavel.call("POST", "/api/auctions", LAMP), 503)
         self.assertEqual(fraud.requests, [])
+        cause = wait_for(lambda: self.problems(gavel), 15, "it is named")["participant_silent"]
+        self.assertIn("certificate", cause)
+        wait_for(lambda: f"fraud did not vote, because {cause}"
+                 in gavel.processes["coordinator_1"].log(), 10, "the log has the cause")
         add_participant(gavel, "", SSL_CERT_FILE=str(pem))
         self.assert_answer(gavel.call("POST", "/api/auctions", LAMP), 201)
 
 
 @extended
 class Faults(ParticipantTest):
+    def test_a_vetoed_write_has_no_effect_when_a_coordinator_wakes_much_later(self) -> None:
+        self.veto_beside_frozen_coordinator(25)
+
+    def test_a_commit_is_repeated_behind_aborts_that_stay_unacknowledged(self) -> None:
+        gavel, fraud = self.start(coordinators=1)
+        fraud.decide = refuse_ivory
+        commit_statuses = [200, 500]
+        fraud.acknowledge = lambda decision: (
+            commit_statuses.pop() if decision == "global_commit" and commit_statuses else 404)
+        bulk = gavel.call("POST", "/api/auctions/bulk", {"auctions": [TUSK] * 105}, ADMIN)
+        self.assertEqual({one["code"] for one in bulk.json["results"]}, {"vetoed"})
+        gavel.create()
+        wait_for(lambda: not commit_statuses, 10, "the commit is repeated")
+        self.assertEqual(wait_for(lambda: self.problems(gavel), 20, "the verdict names it"),
+                         {"decisions_unacknowledged": "it responds with status 404"})
+        fraud.acknowledge = lambda decision: 200
+        wait_for(lambda: not self.problems(gavel), 10, "the verdict follows")
+
     def test_it_learns_of_the_abort_when_coordinator_and_leader_crash_after_its_vote(self) -> None:
         cluster = self.cluster(3)
         gavel, fraud = self.start(separate=True, coordinators=1, auctions=cluster.urls)

@@ -26,11 +26,13 @@ def port_of_fraud_check() -> int:
 
 
 class Participant:
-    """Votes with `decide`, which gets the action. While `is_silent`, it closes each connection
-    without a response. `requests` has the path, headers and body of all others."""
+    """Votes with `decide`, which gets the action. `acknowledge` gets the name of a decision, and
+    returns the status. While `is_silent`, it closes each connection without a response. `requests`
+    has the path, headers and body of all others."""
 
     def __init__(self, tls: ssl.SSLContext | None = None):
         self.decide: Callable[[dict], dict] = lambda action: COMMIT
+        self.acknowledge: Callable[[str], int] = lambda decision: 200
         self.is_silent = False
         self.requests: list[tuple[str, dict, dict]] = []
         participant = self
@@ -48,8 +50,9 @@ class Participant:
                 is_vote = "transaction" in body
                 answer = participant.decide(body["transaction"]["action"]) if is_vote else {}
                 text = json.dumps(answer).encode()
+                status = 200 if is_vote else participant.acknowledge(self.path.rpartition("/")[2])
                 try:
-                    self.send_response(200)
+                    self.send_response(status)
                     self.send_header("Content-Length", str(len(text)))
                     self.end_headers()
                     self.wfile.write(text)

@@ -126,7 +126,7 @@ TEST_CASE("a commit that another coordinator did not complete is completed after
         const json record = {{"id", "t"}, {"decided", 10.0}, {"votes", votes}};
         return json_text(json({{"time", now}, {"transactions", json::array({record})}}));
     };
-    CHECK(test.auctions.last().target == "/transactions?unfinished=1&added=1&level=none");
+    CHECK(test.auctions.last().target == "/transactions?unfinished=1&added=1&level=none&limit=100");
     test.auctions.answer(200, page(11));
     CHECK(test.history.requests().empty());
     test.scheduler.advance_ms(1'000);
@@ -152,7 +152,7 @@ TEST_CASE("an inquiry returns the decision in the record") {
 
 constexpr auto with_ballot = R"({"vote":"commit","ballot":"b","action":{"kind":"close"}})";
 
-TEST_CASE("after a vote from memory, the commit brings the ballot, the request and its key") {
+TEST_CASE("the commit brings the ballot, the request and its key") {
     Setup test;
     const auto answer = test.close({{"Idempotency-Key", "k"}});
     test.auctions.answer(200, with_ballot);
@@ -216,6 +216,65 @@ TEST_CASE("an added participant whose response is no vote is named, and not left
     }
 }
 
+TEST_CASE(
+    "the client gets the auction service's word that the outcome of an earlier try is unknown") {
+    Setup test;
+    const auto answer = test.close({{repeat_header, "1"}});
+    CHECK(test.auctions.last().headers.find(repeat_header) == "1");
+    test.auctions.answer(504, "{}", {{"Gavel-Final", "1"}});
+    CHECK(answer->status() == 504);
+    CHECK(answer->header("Gavel-Final") == "1");
+}
+
+TEST_CASE("all unacknowledged decisions are repeated, however many there are, and reported") {
+    WithAdded test;
+    constexpr int count = 350;
+    std::set<std::string> repeated;
+    for (int second = 0; second < 3; ++second) {
+        test.scheduler.advance_ms(1'000);
+        while (test.auctions.waiting() > 0) {
+            const std::string target = test.auctions.last().target;
+            const auto before = target.find("before=");
+            int position =
+                before == std::string::npos ? count : std::stoi(target.substr(before + 7)) - 1;
+            json page{{"time", 100}, {"added_participants", {{"c", {"fraud"}}}}};
+            for (; position > 0 && page["transactions"].size() < 100; --position) {
+                page["transactions"].push_back({{"id", std::to_string(position)},
+                                                {"position", position},
+                                                {"decided", 1},
+                                                {"state", "ABORT"},
+                                                {"votes", {{"fraud", "abort"}}}});
+            }
+            test.auctions.answer(200, json_text(page));
+        }
+        while (test.fraud.waiting() > 0) {
+            REQUIRE(test.fraud.waiting() <= 16);
+            test.fraud.answer(404, "");
+        }
+    }
+    for (const ServiceRequest& request : test.fraud.requests()) {
+        if (request.method == "POST") repeated.insert(request.body);
+    }
+    CHECK(repeated.size() == count);
+    CHECK(parse_json(ask(test.service, "GET", "/readyz")->body())["unacknowledged"] ==
+          json{{"fraud", "it responds with status 404"}});
+}
+
+TEST_CASE("a transaction begins only when the added participant can be asked at once") {
+    WithAdded test;
+    for (int i = 0; i < 12; ++i) {
+        ask(test.service, "POST", "/transactions", R"({"kind":"close","auction_id":"7"})",
+            {{caller_header, "house"}});
+        test.auctions.answer(200, with_ballot);
+    }
+    const auto waiting = ask(test.service, "POST", "/transactions",
+                             R"({"kind":"close","auction_id":"8"})", {{caller_header, "house"}});
+    CHECK(test.auctions.waiting() == 0);
+    test.fraud.answer(200, R"({"vote":"abort"})");
+    CHECK(Setup::transaction_in(test.auctions.last())["auction_id"] == "8");
+    CHECK_FALSE(waiting->arrived);
+}
+
 TEST_CASE("a long reason of a veto is cut between two characters") {
     WithAdded test;
     const auto answer = test.close();
@@ -227,13 +286,14 @@ TEST_CASE("a long reason of a veto is cut between two characters") {
 
 TEST_CASE("a wrong answer counts as silence until the next vote, and a missing one for a while") {
     constexpr std::int64_t hour_us = 3'600'000'000;
-    SilenceWatch watch;
-    watch.note_vote("slow", false, 0);
-    watch.note_wrong_answer("wrong");
-    watch.note_probe("wrong", true);
-    CHECK(watch.silent(1) == std::vector<std::string>{"slow", "wrong"});
-    CHECK(watch.silent(hour_us) == std::vector<std::string>{"wrong"});
-    watch.note_vote("wrong", true, hour_us);
+    using Causes = ParticipantWatch::Causes;
+    ParticipantWatch watch;
+    watch.note_missing_vote("slow", "late", 0);
+    watch.note_wrong_answer("wrong", "no vote");
+    watch.note_probe("wrong", "");
+    CHECK(watch.silent(1) == Causes{{"slow", "late"}, {"wrong", "no vote"}});
+    CHECK(watch.silent(hour_us) == Causes{{"wrong", "no vote"}});
+    watch.note_vote("wrong");
     CHECK(watch.silent(hour_us).empty());
 }
 

@@ -52,6 +52,8 @@ export function wordsForProblem(problem) {
     no_coordinator: [texts.health.noCoordinator, texts.health.withoutCoordinators, SERVICES],
     participant_silent: [texts.health.participantSilent({ name }), texts.health.withoutParticipant,
       ANY],
+    decisions_unacknowledged: [texts.health.decisionsUnacknowledged({ name }),
+      texts.health.withoutDecisions, ANY],
     service_lost: [texts.health.serviceLost({ name }), loss, SERVICES],
     service_not_ready: [texts.health.serviceNotReady({ name }), loss, SERVICES],
     node_lost: [texts.health.nodeLost({ name }), texts.health.lessReserve, NODES],
