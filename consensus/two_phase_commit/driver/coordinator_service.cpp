@@ -668,8 +668,8 @@ std::optional<Message> CoordinatorService::read_answer(const Message& sent, Resp
     if (is_vote) {
         Message refusal = answer_to(sent, MessageType::vote_abort);
         refusal.reason = text_in(small_object(response), "error");
-        if (!is_unknown)
-            response.headers.remove(final_header);  // another coordinator may get the vote
+        // Another coordinator may get the vote.
+        if (!is_unknown) response.headers.remove(final_header);
         // The record owner answers with success when it has done the same request before.
         if (!is_record_owner && is_success(response.status))
             response = JSONResponse::error(409, refusal.reason);

@@ -79,10 +79,10 @@ std::vector<Scenario> Scenario::all() {
     return {
         {"three participants", 3, 1, false, false, 1, 2},
         {"an edit during a close", 2, 1, false, false, 1, 2, Vote::memory, true},
+        {"a veto, and an abandoned try", 2, 1, true, true, 2, 0, Vote::begin, false, true},
         {"an added participant", 3, 1, false, false, 1, 2, Vote::begin},
         {"a request repeated at another coordinator", 2, 2, true, true, 2, 0},
         {"an added participant, and a repeated request", 2, 1, true, true, 2, 0, Vote::begin},
-        {"a veto, and an abandoned try", 2, 1, true, true, 2, 0, Vote::begin, false, true},
         {"two requests close one auction", 2, 2, false, false, 2, 0},
     };
 }
