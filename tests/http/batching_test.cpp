@@ -173,6 +173,7 @@ TEST_CASE("a batch does not change its requests, except that a repeated one says
 TEST_CASE("a 503 in a repeated batch does not claim that the first copy had no effect") {
     Fixture f;
     f.post("/later");
+    f.post("/echo");
     f.turn();
     const auto answer = testing::ask(f.handler, "POST", batch_target, f.network.last().body,
                                      {{repeat_header, "1"}});
