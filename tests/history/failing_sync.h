@@ -33,15 +33,14 @@ class FailingSync {
         return vfs;
     }
     // A database and its log have tables of methods of their own; each is replaced by its copy.
-    struct Methods : sqlite3_io_methods {
-        const sqlite3_io_methods* real;
-    };
-    static Methods& replacement_of(const sqlite3_io_methods* real) {
-        static std::map<const sqlite3_io_methods*, Methods> replacements;
-        Methods& methods = replacements[real];
-        static_cast<sqlite3_io_methods&>(methods) = *real;
+    // Both have the same function for a sync.
+    static inline int (*real_sync)(sqlite3_file*, int) = nullptr;
+    static sqlite3_io_methods& replacement_of(const sqlite3_io_methods* real) {
+        static std::map<const sqlite3_io_methods*, sqlite3_io_methods> replacements;
+        sqlite3_io_methods& methods = replacements[real];
+        methods = *real;
+        real_sync = real->xSync;
         methods.xSync = sync;
-        methods.real = real;
         return methods;
     }
 
@@ -53,7 +52,7 @@ class FailingSync {
 
     static int sync(sqlite3_file* file, int flags) {
         if (failing) return SQLITE_IOERR_FSYNC;
-        return static_cast<const Methods*>(file->pMethods)->real->xSync(file, flags);
+        return real_sync(file, flags);
     }
 
     sqlite3_vfs vfs_;
