@@ -27,7 +27,8 @@
 #   docker compose exec accounts_service gavel confirm-restore   lets the restored house go on
 #   docker compose run --rm raft_node_3 rejoin                 lets a node return that has lost its volume
 #
-# With one auction service in place of the nodes, which has auctions of its own:
+# With one auction service in place of the nodes, which has auctions of its own. If the nodes have
+# left a backup, set NEW_HOUSE=1 for its first start:
 #
 #   export AUCTION_SERVICE_URL=http://auction_service:8001
 #   docker compose --profile single up --build auction_service frontend restore
@@ -183,8 +184,11 @@ services:
     <<: *service
     profiles: [single]
     build: {context: ., args: {SERVICE: auction_service}}
-    environment: *log
-    volumes: ["auction_data:/data", "secrets:/secrets"]
+    environment:
+      <<: *log
+      BACKUP_DIR: /backups  # it does not start if the backup is ahead of its log
+      NEW_HOUSE: ${NEW_HOUSE:-}
+    volumes: ["auction_data:/data", "secrets:/secrets", "${BACKUP_VOLUME:-backups}:/backups:ro"]
     healthcheck:
       <<: *health
       test: [CMD, gavel, probe, "http://127.0.0.1:8001/readyz"]

@@ -1,6 +1,7 @@
 #include "services/backup/restored_log.h"
 
 #include <algorithm>
+#include <stdexcept>
 #include <utility>
 
 #include "services/auction/book/command.h"
@@ -27,6 +28,17 @@ void write_restored_log(Host& host, SavedLog saved, const std::string& path,
     if (!saved.final_state.empty()) log.add_snapshot(std::move(saved.final_state));
     log.add(record_of_new_generation(host, saved.waits, saved.backup_unix_s));
     log.finish(saved.log_id);
+}
+
+void append_new_generation(Host& host, raft::SqliteRaftStorage& storage,
+                           const raft::Restored& restored) {
+    raft::PersistBatch batch;
+    batch.hard_state = raft::HardState{restored.hard_state.term + 1, raft::no_node};
+    batch.entries.push_back({restored.last_on_disk().index + 1, batch.hard_state->term,
+                             raft::EntryKind::command,
+                             Payload(record_of_new_generation(host, false))});
+    if (storage.save(batch) == raft::RaftStorage::Result::durable) return;
+    throw std::runtime_error("cannot write the log: " + storage.reason());
 }
 
 }  // namespace gavel

@@ -31,4 +31,9 @@ std::string record_of_new_generation(Host& host, bool waits, std::int64_t backup
 void write_restored_log(Host& host, SavedLog saved, const std::string& path,
                         const raft::NodeSettings& node);
 
+// Begins a generation in an existing log, without the wait. Throws std::runtime_error.
+// REQUIRES: `restored` is the result of storage.load() for the only voter
+void append_new_generation(Host& host, raft::SqliteRaftStorage& storage,
+                           const raft::Restored& restored);
+
 }  // namespace gavel

@@ -15,6 +15,7 @@
 #include "services/contract/mail_texts.h"
 #include "services/gateway/backend/bidding_detour.h"
 #include "services/gateway/routes/public_route.h"
+#include "services/runner/data_guard/start_check.h"
 #include "services/runner/machine.h"
 #include "services/settings/house/house_settings.h"
 #include "services/setup/setup_agent.h"
@@ -137,6 +138,15 @@ Process::~Process() {
 const JSONRequestHandler* Process::auction_handler() const {
     if (auctions_in_memory_) return &auctions_in_memory_->handler();
     return auction_node_.get();
+}
+
+std::optional<LogProgress> Process::log_progress() const {
+    if (!auction_node_ || auction_node_->house() == nullptr || !has_log_file(settings_)) {
+        return std::nullopt;
+    }
+    const auction::AuctionHouse& house = *auction_node_->house();
+    const auction::AuctionBook& book = house.live().book();
+    return LogProgress{house.log_id(), book.last_index(), book.generations()};
 }
 
 std::unique_ptr<ServiceClient> Process::connect(const ServiceURL& url) {

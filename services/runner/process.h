@@ -20,6 +20,7 @@
 #include "frontend/frontend_handler.h"
 #include "services/accounts/accounts_service.h"
 #include "services/auction/auction_service.h"
+#include "services/backup/later_state.h"
 #include "services/bidding/bidding_service.h"
 #include "services/gateway/gateway_service.h"
 #include "services/history/history_service.h"
@@ -73,6 +74,8 @@ class Process {
     const std::optional<std::string>& failure() const { return failure_; }
     // The paths of the databases of its services. Not all of them need to exist.
     const std::vector<std::string>& databases() const { return databases_; }
+    // What the log among them has acknowledged; nothing if there is no such log.
+    std::optional<LogProgress> log_progress() const;
 
   private:
     // A client for a service in another process.

@@ -20,6 +20,7 @@
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/runner/data_guard/data_guard.h"
+#include "services/runner/data_guard/start_check.h"
 #include "services/runner/free_memory.h"
 #include "services/runner/machine.h"
 #include "services/runner/process.h"
@@ -107,6 +108,7 @@ void note_start(const Environment& environment, const Settings& settings) {
 int serve(const Environment& environment, bool is_at_terminal, bool& has_started) {
     Settings settings = Settings::read(environment);
     refuse_unfinished_volume(settings.data_dir);
+    refuse_outdated_data(settings);
     settings.open_secrets();
     make_room_for_connections(settings);
     warn_of_weak_secret(settings);
@@ -140,7 +142,7 @@ int serve(const Environment& environment, bool is_at_terminal, bool& has_started
         };
         process.emplace(host, settings, end, std::move(setup));
         has_started = true;
-        guard.watch(process->databases());
+        guard.watch(process->databases(), [&process] { return process->log_progress(); });
         note_start(environment, settings);
         process->when_open(report_ready);
         host.event_loop().run();

@@ -138,7 +138,7 @@ std::vector<SettingRow> make_setting_table() {
              to.raft.snapshot_interval_entries = in.number(100, 1'000'000'000);
          }});
     add({"NEW_HOUSE", {Topic::cluster, -1},
-         "1: an empty house serves although another cluster calls its address", "0",
+         "1: serve although a backup, rescued data or a cluster knows a later state", "0",
          [](In in, Settings& to) { to.is_new_house = in.flag(); }});
 
     add({"AUCTION_LOG", Topic::server,

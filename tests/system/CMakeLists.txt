@@ -57,7 +57,7 @@ endforeach()
 
 # The cases that these files mark with @extended are a second test, which is in a later tier.
 if(NOT GAVEL_SANITIZE)
-  foreach(name access backup cluster_script evening mails networks off_site off_site_faults
+  foreach(name access backup cluster_script evening mails networks off_site off_site_faults outdated_data
                package participants postgres postgres_restore postgres_settings publish raft_crashes raft_disks raft_members
                raft_partitions repetitions replaced_data restore_wait returning_machines scheduled_backups setup
                tls two_phase two_servers)

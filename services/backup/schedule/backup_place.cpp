@@ -103,6 +103,17 @@ std::string default_backup_folder(const std::string& data_dir) {
                                                                 : backup_folder_in(data_dir);
 }
 
+std::set<std::string> own_backup_folders(const std::string& data_dir, const std::string& chosen) {
+    std::set folders{default_backup_folder(data_dir), backup_folder_in(data_dir),
+                     off_site_backup_folder(data_dir)};
+    if (!chosen.empty()) folders.insert(chosen);
+    return folders;
+}
+
+std::string off_site_backup_folder(const std::string& data_dir) {
+    return data_dir + "/off-site-backup";
+}
+
 void remove_unused_default_backups(const std::string& data_dir, const std::string& current_folder,
                                    std::int64_t now_s) {
     for (const auto& folder :

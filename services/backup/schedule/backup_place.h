@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <stop_token>
 #include <string>
 #include <utility>
@@ -20,6 +21,11 @@ bool is_sandboxed();
 // Where a house is backed up if nobody has chosen a folder: /var/backups/gavel for the package's
 // service, and otherwise a subfolder of DATA_DIR.
 std::string default_backup_folder(const std::string& data_dir);
+
+// All folders into which this server may have backed up by itself. `chosen` is BACKUP_DIR, or "".
+std::set<std::string> own_backup_folders(const std::string& data_dir, const std::string& chosen);
+// The one that exists only for the off-site copy.
+std::string off_site_backup_folder(const std::string& data_dir);
 
 // The default folder is no longer updated once another one is chosen. Deletes its backup when that
 // has expired (older_backups.h). Only logs a failure.

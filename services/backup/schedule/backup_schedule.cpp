@@ -5,6 +5,7 @@
 
 #include "common/base/json.h"
 #include "common/logging/logging.h"
+#include "services/backup/later_state.h"
 #include "services/backup/schedule/backup_place.h"
 #include "services/backup/schedule/limits.h"
 #include "services/settings/house/house_settings.h"
@@ -48,6 +49,7 @@ struct BackupSchedule::Run {
     std::uint64_t people_version = 0;
     std::int64_t cpu_us = 0;
     BackupRecord record = {};
+    LogProgress log = {};
 
     // The default folder is created again if it is missing.
     Diagnosis check_drive() const {
@@ -63,8 +65,14 @@ struct BackupSchedule::Run {
         // The drive can be unmounted as soon as the backup has ended, so look it up before.
         const std::string mount_point = mount_point_of(record.folder);
         if (failure.cause.empty()) failure = command.back_up(is_quick);
-        // A chosen folder may belong to another server that still runs, so it stays as it is.
-        if (failure.cause == "occupied" && is_default_folder) {
+        // The log's process may not have seen this folder at its start. And a chosen folder may
+        // belong to another server that still runs, so it stays as it is.
+        if (failure.cause == "occupied" && is_backup_ahead_of(record.folder, log)) {
+            failure.detail = record.folder +
+                             " has a later state of this house than the server, which has lost "
+                             "accepted writes; restore that backup, or move it away to go on "
+                             "without them";
+        } else if (failure.cause == "occupied" && is_default_folder) {
             failure = command.set_aside_and_back_up();
         }
         // The other backups are rare, so their cost does not slow down the pace.
@@ -206,6 +214,7 @@ std::optional<BackupSchedule::Run> BackupSchedule::plan_run(HouseProgress house)
     if (!run.backs_up && !run.copies) return std::nullopt;
     if (run.backs_up) {
         run.record = record_;
+        run.log = {house.log_id, house.index, house.generations};
         run.people_version = house.people_version;
         run.verifies = record_.needs_verification(run.began_s, house.is_busy);
         run.is_quick =

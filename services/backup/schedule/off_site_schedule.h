@@ -10,6 +10,7 @@
 #include "common/host/host.h"
 #include "common/runtime/retention_clock.h"
 #include "common/runtime/task.h"
+#include "services/backup/schedule/backup_place.h"
 #include "services/backup/schedule/backup_record.h"
 #include "services/backup/schedule/house_progress.h"
 #include "services/settings/off_site_settings.h"
@@ -71,7 +72,7 @@ class OffSiteSchedule {
     void report(const char* name, const Diagnosis& before, const Diagnosis& now);
     const Diagnosis& failure() const;
     void save();
-    std::string own_folder() const { return data_dir_ + "/off-site-backup"; }
+    std::string own_folder() const { return off_site_backup_folder(data_dir_); }
     std::string record_path() const { return data_dir_ + "/off-site.json"; }
     std::int64_t now_s() const { return host_.wall_clock_us() / 1'000'000; }
 

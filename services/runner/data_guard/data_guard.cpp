@@ -3,50 +3,31 @@
 #include <algorithm>
 #include <cstdint>
 #include <exception>
-#include <filesystem>
 #include <future>
-#include <stdexcept>
 #include <utility>
 
 #include "common/logging/logging.h"
-#include "common/storage/files.h"
+#include "services/runner/data_guard/rescue_folders.h"
+#include "services/runner/data_guard/shortened_mappings.h"
 
 namespace gavel {
 namespace {
 
-namespace fs = std::filesystem;
-using Databases = std::vector<std::shared_ptr<const HeldFiles>>;
-
 constexpr std::int64_t check_interval_ms = 250;
 constexpr std::int64_t last_responses_ms = 20;
 
-// Copies the databases to the folder PREFIX-N. It takes the first number that lacks them, so that
-// processes that share a data folder also share this one. Creates no parent of the folder: somebody
-// may be about to give that name to a copy.
-std::string copy_to_new_folder(const Databases& databases, const std::string& prefix) {
+// Returns the new folder.
+std::string copy_to_new_folder(const std::vector<std::shared_ptr<const HeldFiles>>& databases,
+                               const std::string& prefix) {
     std::uint64_t bytes = 0;
-    for (const auto& database : databases) bytes += database->size_bytes();
-    const fs::path parent = fs::path(prefix).parent_path();
-    if (fs::space(parent).available / 2 < bytes) {
-        throw std::runtime_error("the disk of " + parent.string() + " has too little room");
+    std::vector<std::string> names;
+    for (const auto& database : databases) {
+        bytes += database->size_bytes();
+        names.push_back(database->name());
     }
-    for (int number = 1;; ++number) {
-        std::string folder = prefix + '-' + std::to_string(number);
-        const auto is_there = [&](const auto& one) {
-            return fs::exists(folder + '/' + one->name());
-        };
-        if (std::ranges::any_of(databases, is_there)) continue;
-        make_folder(folder);
-        for (const auto& database : databases) database->copy_to(folder);
-        return folder;
-    }
-}
-
-// The place beside the data folder comes first, because that folder may still be being deleted.
-std::vector<std::string> rescue_prefixes(const std::string& data_dir) {
-    fs::path data = fs::absolute(data_dir).lexically_normal();
-    if (!data.has_filename()) data = data.parent_path();  // the path ends with a slash
-    return {data.string() + ".rescued", (data / "rescued").string()};
+    std::string folder = make_rescue_folder(prefix, names, bytes);
+    for (const auto& database : databases) database->copy_to(folder);
+    return folder;
 }
 
 }  // namespace
@@ -54,16 +35,17 @@ std::vector<std::string> rescue_prefixes(const std::string& data_dir) {
 DataGuard::DataGuard(ServingHost& host, ClusterTLS& tls, const Settings& settings)
     : host_(host), tls_(tls), settings_(settings) {}
 
-void DataGuard::watch(std::vector<std::string> databases) {
+void DataGuard::watch(std::vector<std::string> databases, ReadProgress progress) {
     databases_ = std::move(databases);
+    read_progress_ = std::move(progress);
     if (databases_.empty()) return;
+    wait_for_shortened_mappings();
     tasks_.add(check_regularly());
-    for (const std::string& prefix : rescue_prefixes(settings_.data_dir)) {
-        if (std::error_code denied; !fs::exists(prefix + "-1", denied)) continue;
+    for (const std::string& folder : rescue_folders(settings_.data_dir)) {
         service_logger("gavel")->warn(
-            "{}-1 has rescued databases, which may have bids that this data folder lacks; use or "
-            "delete them (docs/operators/troubleshooting.md, \"The data folder was replaced\")",
-            prefix);
+            "{} has rescued databases or a note about them; delete it once you have checked the "
+            "house (docs/operators/troubleshooting.md, \"The data folder was replaced\")",
+            folder);
     }
 }
 
@@ -80,9 +62,12 @@ Task<> DataGuard::check_regularly() {
 }
 
 bool DataGuard::check() {
-    if (replacement_) return true;
-    replacement_ = HeldFiles::find_replacement(databases_);
+    // Writes are acknowledged until the loop stops, so the last call has the progress that counts.
+    const bool was_found = replacement_.has_value();
+    if (!was_found) replacement_ = HeldFiles::find_replacement(databases_);
     if (!replacement_) return false;
+    progress_ = read_progress_();
+    if (was_found) return true;
     service_logger("gavel")->critical(
         "{} was deleted, moved or replaced while this server was using it. The next start would "
         "not find further writes, so the server now refuses all requests",
@@ -102,6 +87,40 @@ bool DataGuard::check() {
 }
 
 bool DataGuard::rescue() const {
+    const auto is_overwritten = [](const auto& one) { return one->is_overwritten(); };
+    if (std::ranges::none_of(replacement_->all, is_overwritten)) {
+        if (copy_databases(replacement_->all)) return true;
+        leave_note();
+        return false;
+    }
+    // The other files may be overwritten at any moment, unless they have left the folder.
+    Databases moved = replacement_->all;
+    std::erase_if(moved,
+                  [](const auto& one) { return one->is_overwritten() || !one->has_moved(); });
+    const bool is_done = leave_note() && (moved.empty() || copy_databases(moved));
+    service_logger("gavel")->error(
+        "files were overwritten in place, so their newest content cannot be rescued. Stop the "
+        "server and start it again: if the log lacks accepted writes, it says what you can restore "
+        "(docs/operators/troubleshooting.md, \"The data folder was replaced\")");
+    return is_done;
+}
+
+bool DataGuard::leave_note() const {
+    if (!progress_) return true;
+    for (const std::string& prefix : rescue_prefixes(settings_.data_dir)) {
+        try {
+            write_rescue_note(prefix, *progress_);
+            return true;
+        } catch (const std::exception& error) {
+            service_logger("gavel")->info("{}", error.what());
+        }
+    }
+    service_logger("gavel")->error("cannot leave a note that the log had {} entries",
+                                   progress_->index);
+    return false;
+}
+
+bool DataGuard::copy_databases(const Databases& databases) const {
     std::string errors;
     for (const std::string& prefix : rescue_prefixes(settings_.data_dir)) {
         try {
@@ -109,7 +128,7 @@ bool DataGuard::rescue() const {
                 "the databases, with every accepted write, are rescued in {}. Stop the server, "
                 "copy these files into the data folder, and start it again "
                 "(docs/operators/troubleshooting.md, \"The data folder was replaced\")",
-                copy_to_new_folder(replacement_->all, prefix));
+                copy_to_new_folder(databases, prefix));
             return true;
         } catch (const std::exception& error) {
             errors += std::string("; ") + error.what();

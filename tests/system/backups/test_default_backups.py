@@ -192,7 +192,7 @@ class WithoutASetting(DefaultTest):
         self.gavel.stop()
         newest = content_of(folder)
 
-        self.gavel = self.platform(environment=package)
+        self.gavel = self.platform(environment=package | {"NEW_HOUSE": "1"})
         self.sale()
         wait_for(lambda: self.state()["last_good_at"], 30, "a backup of the new house")
         self.assertEqual(content_of(folder / "set-aside-2"), newest)

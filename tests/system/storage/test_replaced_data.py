@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import shutil
+import subprocess
 import threading
 from pathlib import Path
 
@@ -89,6 +90,18 @@ class ReplacedDataTest(SystemTest):
     def put_rescued_files_back(self) -> None:
         shutil.copytree(f"{self.data}.rescued-1", self.data, dirs_exist_ok=True)
 
+    def assert_does_not_start(self, reason: str, name: str = "gavel") -> str:
+        """Returns what the process has said."""
+        process = self.gavel.processes[name]
+        known = len(process.log())
+        process.start()
+        wait_for(lambda: not process.running or "listening on" in process.log()[known:], 20,
+                 "the process ends or serves")
+        said = process.log()[known:]
+        self.assertRegex(said, reason)
+        self.assertEqual(process.wait(10), 1)
+        return said
+
     def amounts_after_start(self) -> list[float]:
         answer = self.gavel.start().call("GET", f"/api/auctions/{self.lot_id}")
         self.assert_answer(answer, 200)
@@ -106,6 +119,7 @@ class Folder(ReplacedDataTest):
         self.assert_says_why()
         self.gavel.stop()
         self.assertTrue(contents_of(self.data) == before, "the copy is unchanged")
+        shutil.rmtree(f"{self.data}.rescued-1")  # it may have the bid that got 504
         self.assertEqual(self.amounts_after_start(), [5])
 
     def test_the_bids_of_a_deleted_folder_are_rescued(self):
@@ -171,7 +185,8 @@ class Folder(ReplacedDataTest):
         self.assert_refuses_at_once()
         self.assert_says_why()
         self.gavel.stop()
-        self.assertEqual(self.amounts_after_start(), [5])
+        self.put_rescued_files_back()
+        self.assertEqual(self.amounts_after_start()[0], 5)
 
     def test_a_stop_right_after_the_deletion_rescues_the_bids(self):
         self.start_with_a_bid()
@@ -203,6 +218,66 @@ class SingleFiles(ReplacedDataTest):
                 self.put_rescued_files_back()
                 self.assertEqual(self.amounts_after_start(), [5])
                 self.gavel.stop()
+
+
+class InPlace(ReplacedDataTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.allow_fault("overwritten in place", "the test overwrites files")
+
+    def overwrite_with(self, copy: Path) -> None:
+        subprocess.run(["cp", "-r", f"{copy}/.", self.data], check=True)
+
+    def wait_noticed(self) -> None:
+        wait_for(lambda: "overwritten in place" in self.gavel.one.log(), 20, "it is noticed")
+
+    def test_no_bid_is_accepted_and_the_next_start_misses_the_lost_one(self):
+        self.start_with_a_bid()
+        copy = copy_of(self.data, self.gavel.folder / "copy")
+        self.assert_answer(self.gavel.bid(self.lot_id, "cy", 6), 200)
+        self.overwrite_with(copy)
+        self.assert_refuses_at_once()
+        self.assert_answer(self.gavel.call("GET", "/api/health"), 503, {"state": "down"})
+        self.wait_noticed()
+        self.gavel.stop()
+        self.assertNotIn("are rescued in", self.gavel.one.log())
+        self.assert_does_not_start("has a note that the log had .*`gavel restore`.*NEW_HOUSE=1")
+        self.gavel.one.environment["NEW_HOUSE"] = "1"
+        self.assertEqual(self.amounts_after_start(), [5])
+
+    def test_the_copy_of_a_stopped_server_is_noticed_without_a_write(self):
+        self.start_with_a_bid()
+        self.gavel.stop()
+        copy = copy_of(self.data, self.gavel.folder / "copy")
+        self.assert_answer(self.gavel.start().bid(self.lot_id, "cy", 6), 200)
+        self.overwrite_with(copy)
+        self.wait_noticed()
+        self.assert_refuses_at_once()
+
+    def test_the_server_outlives_the_moment_in_which_its_shared_memory_is_empty(self):
+        self.start_with_a_bid()
+        shared = self.data / "auction.db-shm"
+        older = shared.read_bytes()
+        self.assert_answer(self.gavel.bid(self.lot_id, "cy", 6), 200)
+        with open(shared, "wb") as file:
+            with self.assertRaises(TimeoutError):
+                self.gavel.call("POST", f"/api/auctions/{self.lot_id}/bid",
+                                {"bidder": "bob", "amount": 7}, timeout_s=0.1)
+            file.write(older)
+        self.wait_noticed()
+        self.gavel.stop()
+        self.assertEqual(self.amounts_after_start(), [5, 6])
+
+    def test_touch_and_chown_do_no_harm(self):
+        self.start_with_a_bid()
+        owner = str(self.data.stat().st_uid)
+        for amount, command in enumerate((["touch"], ["chown", owner], ["chmod", "600"]), 6):
+            subprocess.run([*command, *self.data.glob("*.db*")], check=True)
+            self.assert_answer(self.gavel.bid(self.lot_id, "bob", amount), 200)
+        wait_verdict(self.gavel, "ok")
+        self.gavel.stop()
+        self.assertNotIn(REPLACED, self.gavel.one.log())
+        self.assertEqual(self.amounts_after_start(), [5, 6, 7, 8])
 
 
 class SeparateServices(ReplacedDataTest):
