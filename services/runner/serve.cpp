@@ -25,6 +25,7 @@
 #include "services/runner/machine.h"
 #include "services/runner/process.h"
 #include "services/settings/house/saved_setup.h"
+#include "services/settings/ignored_settings.h"
 #include "services/settings/settings.h"
 #include "services/setup/addresses.h"
 #include "services/setup/limits.h"
@@ -107,6 +108,7 @@ void note_start(const Environment& environment, const Settings& settings) {
 // Sets `has_started` once the data and all ports are open.
 int serve(const Environment& environment, bool is_at_terminal, bool& has_started) {
     Settings settings = Settings::read(environment);
+    refuse_ignored_settings(environment, settings);
     refuse_unfinished_volume(settings.data_dir);
     refuse_outdated_data(settings);
     settings.open_secrets();

@@ -1,7 +1,6 @@
 #include "services/settings/setting_readers.h"
 
 #include <algorithm>
-#include <functional>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -105,12 +104,6 @@ void set_rate_limits(Settings& settings, RateLimit account) {
     const std::uint64_t factor = settings.guard.serves_internet ? limits::accounts_of_address : 1;
     settings.rate_limits = RateLimiter::Options{
         .account = account, .address = {account.per_second * factor, account.burst * factor}};
-}
-
-bool may_be_own_auction_service(const Settings& settings, const ServiceURL& url) {
-    return url.port == settings.auction_port &&
-           (settings.listens_on_all_addresses() || url.host == settings.bind_address ||
-            is_loopback(url.host));
 }
 
 }  // namespace
@@ -450,36 +443,6 @@ void participant_tokens(const SettingValue& in, Settings& to) {
                 "added participants in PARTICIPANTS, and tokens in ASCII without blanks");
         }
         named->token = token;
-    }
-}
-
-void refuse_ignored(const Environment& environment, Settings& to) {
-    const auto refuse = [&environment](const char* name, const char* reason) {
-        if (environment.find(name)) throw ConfigError(std::string(name) + ' ' + reason);
-    };
-    if (to.service == Service::raft_node) {
-        refuse("AUCTION_LOG",
-               "does not apply to SERVICE=raft_node, whose log is raft.db in DATA_DIR; remove it");
-    }
-    if (!to.runs(Service::auction)) return;
-    for (const char* name : {"RAFT_PEERS", "RAFT_NODE_ID"}) {
-        refuse(name,
-               "needs SERVICE=raft_node; otherwise this process would keep a house of its own. To "
-               "run all services on each machine of a cluster, remove it, and start the further "
-               "machines with JOIN");
-    }
-    if (to.service != Service::all) return;
-    if (to.coordinator_urls.empty()) {
-        refuse("PARTICIPANTS",
-               "needs SERVICE=two_phase_coordinator, and the gateway needs COORDINATOR_URL; "
-               "otherwise no participant votes");
-    }
-    const bool shares_log = !to.raft.join_url.empty() || !to.auction_database.empty();
-    const auto may_be_own = std::bind_front(may_be_own_auction_service, std::cref(to));
-    if (!shares_log && std::ranges::none_of(to.auction_urls, may_be_own)) {
-        refuse(row_of(Service::auction).url_setting,
-               "names another server, but without SERVICE this process would keep a house of its "
-               "own; set SERVICE or JOIN, or remove it");
     }
 }
 

@@ -39,8 +39,5 @@ void settle_node(const Environment& environment, Settings& to);
 void coordinator_name(const SettingValue& in, Settings& to);
 void participants(const SettingValue& in, Settings& to);
 void participant_tokens(const SettingValue& in, Settings& to);
-// Refuses a setting that says where the log is, or who votes on it, if this process would ignore it
-// and keep a log of its own.
-void refuse_ignored(const Environment& environment, Settings& to);
 
 }  // namespace gavel::setting_readers

@@ -329,7 +329,6 @@ std::vector<SettingRow> make_setting_table() {
     add({"PARTICIPANT_TOKENS", Service::two_phase_coordinator,
          "secrets that added participants get from the coordinator, as in fraud_check=TOKEN,...",
          none, read::participant_tokens});
-    add(check_row(read::refuse_ignored));
     // clang-format on
     return rows;
 }

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "services/settings/ignored_settings.h"
 #include "tests/support/temporary_directory.h"
 
 namespace gavel {
@@ -236,6 +237,9 @@ TEST_CASE("an invalid MAIL_URL is refused without its password") {
 }
 
 TEST_CASE("a setting that says where the data goes is refused by a process that would ignore it") {
+    const auto serve = [](const Variables& variables) {
+        refuse_ignored_settings(environment_of(variables), read(variables));
+    };
     const Variables::value_type peers{"RAFT_PEERS", "1=http://a:9001,2=http://b:9001"};
     const Variables::value_type id{"RAFT_NODE_ID", "1"};
     const Variables::value_type elsewhere{"AUCTION_SERVICE_URL", "http://a:8001"};
@@ -251,14 +255,14 @@ TEST_CASE("a setting that says where the data goes is refused by a process that 
         {{participants}, "PARTICIPANTS needs SERVICE=two_phase_coordinator"}};
     for (const auto& [variables, begin] : refused) {
         INFO(begin);
-        CHECK(refusal_of(read, variables).starts_with(begin));
+        CHECK(refusal_of(serve, variables).starts_with(begin));
     }
     // The processes of an installation can share one file of settings.
     const Variables accepted[] = {{peers, id, elsewhere, participants, {"SERVICE", "gateway"}},
                                   {{"AUCTION_SERVICE_URL", "http://localhost:8001"}},
                                   {elsewhere, {"JOIN", "http://a:8001"}},
                                   {participants, {"COORDINATOR_URL", "http://c:9100"}}};
-    for (const Variables& variables : accepted) CHECK(refusal_of(read, variables) == "");
+    for (const Variables& variables : accepted) CHECK(refusal_of(serve, variables) == "");
 }
 
 TEST_CASE("the auction service can have several nodes, separated by commas") {

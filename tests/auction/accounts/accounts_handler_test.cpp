@@ -19,11 +19,11 @@ TEST_CASE("a service can ask for the account of a caller") {
     s.post(s.make() + "/bid", R"({"amount":60})", ann);
     CHECK(s.send("GET", "/caller", "", ann)->body() ==
           R"({"access":"open","account":1,"role":"bidder","state":"active","limit":120.0,)"
-          R"("paddle":"1","commitments":[{"currency":"","committed":60.0}],"committed":60.0})");
+          R"("paddle":"1","commitments":[{"currency":"","committed":60.0}]})");
     CHECK(s.send("GET", "/caller", "", nobody)->body() == R"({"access":"open","account":null})");
     CHECK(s.send("GET", "/caller", "", testing::as_operator())->body() ==
           R"({"access":"open","account":0,"role":"operator","state":"active","limit":null,)"
-          R"("paddle":null,"committed":0.0})");
+          R"("paddle":null})");
     const Headers wrong{{caller_header, std::string(64, '0')}};
     CHECK(s.send("GET", "/caller", "", wrong)->header(error_header) == "unknown_credential");
     Service closed{AccessMode::accounts};
