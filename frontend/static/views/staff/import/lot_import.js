@@ -333,9 +333,11 @@ export class LotImport {
         progress.refuse(row, problemOf(error));
       }
       // Uploading pictures is slow, so lots with pictures go in smaller batches instead of waiting
-      // for all other uploads.
+      // for all other uploads. So do lots without numbers, which the server creates one after
+      // another, each perhaps after a slow vote.
       const isFull = batch.length === LOTS_A_REQUEST || bytes >= LOTS_REQUEST_BYTES
-        || batch.filter(([{ fields }]) => fields.images).length >= LOTS_A_REQUEST / 20;
+        || batch.filter(([{ fields }]) => fields.images).length >= LOTS_A_REQUEST / 20
+        || batch.filter(([{ fields }]) => !fields.lot_number).length >= LOTS_A_REQUEST / 8;
       if (batch.length === 0 || (!isFull && i + 1 < rows.length)) continue;
       ids.push(...await this.#send(batch, progress));
       [batch, bytes] = [[], 0];
