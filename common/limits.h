@@ -48,12 +48,13 @@ inline constexpr std::int64_t stream_return_ms = 2'000;
 
 // ---- HTTP server: one client ----------------------------------------------------------------
 // Responses that a client has not read yet, over all of its connections. Above the limit its next
-// request waits until it has read enough, and gets 503 after unread_wait_ms. By then a connection
-// that reads nothing is closed.
-inline constexpr std::size_t max_unread_bytes = 4 * 1024 * 1024;
-// Pictures have their own limit, which is higher: a whole hall can share one address, and the
-// responses share their bytes.
-inline constexpr std::size_t max_unread_picture_bytes = 32 * max_unread_bytes;
+// request waits until it has read enough, and gets 503 after unread_wait_ms. A whole hall can share
+// one address, so the limit has room for dozens of phones that have lost their signal.
+inline constexpr std::size_t max_unread_bytes = 16 * 1024 * 1024;
+// While such a request waits, the client's connections that read nothing for this long are closed.
+inline constexpr std::int64_t crowded_stall_timeout_ms = 2'000;
+// Pictures have their own limit, which is higher, because the responses share their bytes.
+inline constexpr std::size_t max_unread_picture_bytes = 8 * max_unread_bytes;
 inline constexpr std::int64_t unread_wait_ms = write_stall_timeout_ms + 5'000;
 // Requests of one account a second with accounts, unless RATE_LIMIT_PER_SECOND is set: 429. An
 // address may send as many as 20 accounts, since a whole hall can share one.

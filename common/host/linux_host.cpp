@@ -6,6 +6,7 @@
 #include "common/base/crypto.h"
 #include "common/http/client/http_service_client.h"
 #include "common/http/server/http_server.h"
+#include "common/runtime/quick_worker.h"
 
 namespace gavel {
 
@@ -21,6 +22,7 @@ std::uint64_t LinuxHost::random() {
 
 std::unique_ptr<Executor> LinuxHost::make_thread(const std::string& name,
                                                  const ThreadOptions& options) {
+    if (options.has_quick_tasks) return std::make_unique<QuickWorker>(loop_, name, options);
     return std::make_unique<Worker>(name, options);
 }
 

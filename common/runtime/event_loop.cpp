@@ -9,6 +9,8 @@
 #include <cerrno>
 #include <system_error>
 
+#include "common/runtime/stand_in.h"
+
 namespace gavel {
 namespace {
 
@@ -108,27 +110,58 @@ void EventLoop::stop() {
 
 void EventLoop::run() {
     thread_ = std::this_thread::get_id();
-    std::array<epoll_event, max_events_per_turn> events;
     while (!stopping_) {
-        const int ready = ::epoll_wait(epoll_.get(), events.data(), max_events_per_turn, wait_ms());
-        if (ready < 0 && errno != EINTR) throw_errno("epoll_wait");
-        // Timers run before the requests that arrived after their time, so an auction ends before
-        // a late bid is handled.
-        run_timers();
-        for (int i = 0; i < ready; ++i) {
-            const auto& event = events[static_cast<std::size_t>(i)];
-            if (event.data.u64 == wake_tag) continue;
-            const auto slot = static_cast<std::size_t>(event.data.u64 & 0xffffffffU);
-            const auto generation = static_cast<std::uint32_t>(event.data.u64 >> 32);
-            const Watch watch = watches_[slot];
-            if (watch.handler != nullptr && watch.generation == generation) {
-                watch.handler->on_io(event.events);
-            }
-        }
-        run_posted();
+        take_turn();
+        if (blocking_call_) run_blocking_call();
+        // The next call has to follow a turn, which must not wait for an event.
+        if (blocking_call_) post([] {});
     }
     run_posted();
     thread_ = std::thread::id();
+    if (blocking_call_) std::exchange(blocking_call_, nullptr)();
+}
+
+void EventLoop::take_turn() {
+    std::array<epoll_event, max_events_per_turn> events;
+    const int ready = ::epoll_wait(epoll_.get(), events.data(), max_events_per_turn, wait_ms());
+    if (ready < 0 && errno != EINTR) throw_errno("epoll_wait");
+    // Timers run before the requests that arrived after their time, so an auction ends before a
+    // late bid is handled.
+    run_timers();
+    for (int i = 0; i < ready; ++i) {
+        const auto& event = events[static_cast<std::size_t>(i)];
+        if (event.data.u64 == wake_tag) continue;
+        const auto slot = static_cast<std::size_t>(event.data.u64 & 0xffffffffU);
+        const auto generation = static_cast<std::uint32_t>(event.data.u64 >> 32);
+        const Watch watch = watches_[slot];
+        if (watch.handler != nullptr && watch.generation == generation) {
+            watch.handler->on_io(event.events);
+        }
+    }
+    run_posted();
+}
+
+bool EventLoop::run_between_turns(Runnable call) {
+    if (blocking_call_ || !runs_here()) return false;
+    blocking_call_ = std::move(call);
+    return true;
+}
+
+// The call's result is a posted task, which runs at once: a response may wait for it.
+void EventLoop::run_blocking_call() {
+    if (stand_in_ == nullptr) {
+        stand_in_ = std::make_unique<StandIn>(
+            [this] {
+                thread_ = std::this_thread::get_id();
+                take_turn();
+            },
+            [this] { post([] {}); });
+    }
+    stand_in_->cover(blocking_call_);
+    thread_ = std::this_thread::get_id();
+    blocking_call_ = nullptr;
+    run_timers();
+    run_posted();
 }
 
 void EventLoop::run_posted() {

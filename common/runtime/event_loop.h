@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <memory>
 #include <mutex>
 #include <thread>
 #include <vector>
@@ -13,6 +14,8 @@
 
 namespace gavel {
 
+class StandIn;
+
 // Receives the events of a watched file descriptor, as bits of epoll.
 class IOHandler {
   public:
@@ -21,7 +24,8 @@ class IOHandler {
 };
 
 // An epoll loop that runs sockets, timers and posted tasks on the thread that calls run(). Other
-// threads may call only post(), stop() and now_us().
+// threads may call only post(), stop() and now_us(). While that thread is stuck in a call of
+// run_between_turns(), a second one is the loop's thread in its place.
 class EventLoop : public Scheduler {
   public:
     EventLoop();
@@ -38,6 +42,12 @@ class EventLoop : public Scheduler {
     TimerId call_at(std::int64_t due_us, Runnable task) override;
     void cancel(TimerId timer) override;
 
+    // Runs a blocking call on this thread after the present turn, which saves two thread switches.
+    // If it takes more than a few milliseconds, the loop continues on a StandIn. So `call` must be
+    // written as for another thread. Returns false, and drops it, if the loop is not running or
+    // already has such a call.
+    [[nodiscard]] bool run_between_turns(Runnable call);
+
     // Watches the descriptor, or changes its events. Borrows the descriptor and the handler until
     // unwatch(). Level-triggered. During a call, a handler may unwatch and destroy itself or any
     // other handler.
@@ -51,6 +61,8 @@ class EventLoop : public Scheduler {
     };
 
     bool runs_here() const { return thread_.load() == std::this_thread::get_id(); }
+    void take_turn();
+    void run_blocking_call();
     bool has_posted();
     void run_posted();
     void run_timers();
@@ -62,6 +74,8 @@ class EventLoop : public Scheduler {
     Timers timers_;
     std::atomic<bool> stopping_ = false;
     std::atomic<std::thread::id> thread_;  // set during run()
+    Runnable blocking_call_;               // until it has returned
+    std::unique_ptr<StandIn> stand_in_;    // starts with the first such call
 
     std::mutex mutex_;  // protects the next two members
     std::vector<Runnable> posted_;

@@ -7,6 +7,7 @@
 #include <mutex>
 #include <string>
 #include <thread>
+#include <utility>
 
 #include "common/runtime/scheduler.h"
 
@@ -19,11 +20,15 @@ class Executor {
     virtual ~Executor() = default;
     // Returns false, and drops the task, when the queue is full. Any thread.
     [[nodiscard]] virtual bool submit(Runnable task) = 0;
+    // Like submit(), for a task that usually takes no longer than passing it to a thread and back.
+    // The loop may wait a moment for it. Loop thread only.
+    [[nodiscard]] virtual bool submit_quick(Runnable task) { return submit(std::move(task)); }
 };
 
 struct ThreadOptions {
     std::size_t max_queued = 65'536;  // tasks
     bool background = false;          // with a lower CPU priority
+    bool has_quick_tasks = false;     // without it, submit_quick() is the same as submit()
 };
 
 // An Executor with one thread.

@@ -10,6 +10,7 @@
 #include "common/http/invalid_field.h"
 #include "common/http/network_address.h"
 #include "common/http/url.h"
+#include "common/logging/logging.h"
 #include "common/metrics/metrics_page.h"
 #include "services/auction/book/auction_book.h"
 #include "services/backup/schedule/backup_place.h"
@@ -417,7 +418,7 @@ Task<Response> SetupService::save(nlohmann::json change, SetupReports reports) {
 
     if (is_single() &&
         needing_restart(changed.page_values()) != needing_restart(present.page_values())) {
-        save_for_trial(values);
+        co_await save_for_trial(values);
         is_restarting_ = true;
         // The restart waits for the audit log, which learns of this request from its response.
         parts_.host.loop().post(parts_.restart);
@@ -426,43 +427,53 @@ Task<Response> SetupService::save(nlohmann::json change, SetupReports reports) {
     const auto choose = [values](OpenedSetup& house) { house.choose(values); };
     Response stored = co_await parts_.house.change(choose);
     if (stored.status >= 300) co_return stored;
-    save_on_machine(values);
+    co_await save_on_machine(values);
     has_saved_ = has_saved_ || has_effect;
     co_return JSONResponse(200, body);
 }
 
-void SetupService::save_for_trial(const SettingValues& values) {
-    try {
-        SavedSetup::update(parts_.settings.data_dir, [&](SavedSetup& saved) {
+Task<> SetupService::save_for_trial(SettingValues values) {
+    const auto begin_trial =
+        [trial = with_parts(parts_.house.own_values(), values)](SavedSetup& saved) {
             saved.failure.clear();
             saved.trial_starts = 0;
-            saved.trial = with_parts(parts_.house.own_values(), values);
-        });
+            saved.trial = trial;
+        };
+    try {
+        co_await parts_.house.update_file(begin_trial);
     } catch (const std::runtime_error& error) {
         throw cannot_save(error);
     }
 }
 
 // The log has the house's parts of `values` by now, so the file must no longer override them.
-void SetupService::save_on_machine(const SettingValues& values) {
-    if (!parts_.settings.has_all_data()) return;
-    SettingValues own = with_parts(parts_.house.own_values(), values);
-    for (const auto& [name, value] : without_part(values, setup_part::machine)) own.erase(name);
+Task<> SetupService::save_on_machine(SettingValues values) {
+    if (!parts_.settings.has_all_data()) co_return;
+    const auto keep_own = [values](const SettingValues& before) {
+        SettingValues own = with_parts(before, values);
+        for (const auto& [name, value] : without_part(values, setup_part::machine)) own.erase(name);
+        return own;
+    };
+    const auto forget_notices = [values](SavedSetup& saved) {
+        saved.failure.clear();
+        for (const auto& [name, value] : values) saved.to_enter.erase(name);
+    };
     try {
-        parts_.house.change_own_values(own);
+        co_await parts_.house.change_own_values(keep_own);
     } catch (const std::runtime_error& error) {
         throw HTTPError({409, "not_saved"},
                         std::string("this machine's settings were not changed: ") + error.what());
     }
-    SavedSetup::try_update(parts_.settings.data_dir, [&values](SavedSetup& saved) {
-        saved.failure.clear();
-        for (const auto& [name, value] : values) saved.to_enter.erase(name);
-    });
+    try {
+        co_await parts_.house.update_file(forget_notices);
+    } catch (const std::runtime_error& error) {
+        service_logger("gavel")->warn("{}", error.what());
+    }
 }
 
 Task<Response> SetupService::dismiss(JSONRequest request) {
     const std::string notice = text_member(request.object(), "notice");
-    const auto forget = [&notice](SavedSetup& saved) {
+    const auto forget = [notice](SavedSetup& saved) {
         if (notice == "former_url") {
             saved.former_url.clear();
         } else if (notice == "to_enter") {
@@ -476,7 +487,7 @@ Task<Response> SetupService::dismiss(JSONRequest request) {
     SavedSetup unsaved;
     forget(unsaved);
     try {
-        if (parts_.settings.has_all_data()) SavedSetup::update(parts_.settings.data_dir, forget);
+        if (parts_.settings.has_all_data()) co_await parts_.house.update_file(forget);
     } catch (const std::runtime_error& error) {
         throw cannot_save(error);
     }

@@ -69,8 +69,8 @@ class SetupService : public JSONRequestHandler {
     // Throws HTTPError unless this process can back up into the folder.
     Task<> require_backup_folder(std::string folder);
     Task<Response> save(nlohmann::json change, SetupReports reports);
-    void save_for_trial(const SettingValues& values);
-    void save_on_machine(const SettingValues& values);
+    Task<> save_for_trial(SettingValues values);
+    Task<> save_on_machine(SettingValues values);
     Task<Response> dismiss(JSONRequest request);
     Task<Response> test(const JSONRequest& request);
     Task<Response> back_up_now(JSONRequest request);

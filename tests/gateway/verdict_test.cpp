@@ -114,6 +114,8 @@ TEST_CASE("a confirmed leader proves a majority that the gateway cannot see") {
     HealthFacts facts = facts_of_nodes("Xxf");
     facts.is_leader_confirmed = true;
     CHECK(verdict_on(facts) == "degraded node_lost:1 node_lost:2");
+    facts.is_leader_relayed = true;
+    CHECK(verdict_on(facts) == "degraded leader_unreachable:1 node_lost:2");
 }
 
 TEST_CASE("a log in a database needs one owner, and no majority") {

@@ -327,6 +327,16 @@ TEST_CASE("a request waits until its client has read other responses") {
     CHECK_FALSE(c.thread.on_loop([&] { return c.unread->must_wait("127.0.0.1"); }));
 }
 
+TEST_CASE("a connection that reads nothing is closed early if a request waits for it") {
+    Counting c;
+    auto deaf = c.ask(big);
+    REQUIRE(c.must_wait());
+    auto other = c.ask("/hello");
+    CHECK(other.readable_within_ms(limits::write_stall_timeout_ms / 3));
+    CHECK(other.read_message().body == testing::TestHandler::hello_body);
+    CHECK(c.thread.on_loop([&] { return c.server->connection_count(); }) == 1);
+}
+
 TEST_CASE("a waiting request is forgotten with its connection") {
     Counting c;
     auto deaf = c.ask(big);

@@ -22,6 +22,9 @@ set(left_out load_generator)  # tests/evaluation runs it
 if(GAVEL_SANITIZE)  # all their cases need libfaketime
   list(APPEND left_out alarms ledger_archive outages evening restore_wait repetitions ticket_rush)
 endif()
+if(GAVEL_SANITIZE)  # it preloads a library, too
+  list(APPEND left_out hung_disk)
+endif()
 if(NOT is_release)
   list(APPEND left_out executable)
 endif()
@@ -57,7 +60,7 @@ endforeach()
 
 # The cases that these files mark with @extended are a second test, which is in a later tier.
 if(NOT GAVEL_SANITIZE)
-  foreach(name access backup cluster_script evening mails networks off_site off_site_faults outdated_data
+  foreach(name access backup cluster_script evening hung_disk mails networks off_site off_site_faults outdated_data
                package participants postgres postgres_restore postgres_settings publish raft_crashes raft_disks raft_members
                raft_partitions repetitions replaced_data restore_wait returning_machines scheduled_backups setup
                tls two_phase two_servers)

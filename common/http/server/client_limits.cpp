@@ -164,6 +164,11 @@ bool UnreadResponses::is_full(const std::string& client) const {
     return found != clients_.end() && found->second.is_full();
 }
 
+bool UnreadResponses::has_waiting(const std::string& client) const {
+    const auto found = clients_.find(client);
+    return found != clients_.end() && !found->second.waiting.empty();
+}
+
 std::uint64_t UnreadResponses::wait(const std::string& client, std::function<void()> resume) {
     clients_[client].waiting.emplace(++last_number_, std::move(resume));
     return last_number_;

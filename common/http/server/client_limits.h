@@ -145,7 +145,7 @@ class FairShare {
 // Limits the memory for responses that one client does not read, over all of its connections to the
 // ports that share this object. At limits::max_unread_bytes the client's further requests wait, in
 // order, until it has read enough, or until the connections that do not read are closed
-// (limits::write_stall_timeout_ms).
+// (limits::crowded_stall_timeout_ms).
 //
 // Only connections with unread bytes are counted, so an ordinary request costs one comparison.
 // Loop thread only; borrows the scheduler.
@@ -157,6 +157,7 @@ class UnreadResponses {
     void change(const std::string& client, std::size_t from_bytes, std::size_t to_bytes);
 
     bool must_wait(const std::string& client) const { return full_clients_ > 0 && is_full(client); }
+    bool has_waiting(const std::string& client) const;
     // Calls `resume` in a later turn of the loop, when the client has read enough. Returns a number
     // with which stop_waiting() cancels this.
     std::uint64_t wait(const std::string& client, std::function<void()> resume);
@@ -205,6 +206,8 @@ class ConnectionUnread {
 
     // See UnreadResponses.
     bool must_wait() const { return all_ != nullptr && all_->must_wait(client_); }
+    // True if the unread bytes of this connection are among those for which a request waits.
+    bool delays_others() const { return bytes_ > 0 && all_->has_waiting(client_); }
     void wait(std::function<void()> resume) { waiting_ = all_->wait(client_, std::move(resume)); }
     void stop_waiting() { all_->stop_waiting(client_, waiting_); }
 

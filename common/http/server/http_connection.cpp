@@ -297,6 +297,13 @@ void HTTPConnection::count_unread() {
     unread_.set_bytes(has_end_ ? output_.size_bytes() : 0);
 }
 
+// The guests of a hall share one address. A phone that has lost its signal would keep the others
+// waiting until its own time limit. REQUIRES: stalled_
+bool HTTPConnection::must_make_room(std::int64_t now_us) const {
+    return now_us - stalled_since_us_ >= limits::crowded_stall_timeout_ms * 1000 &&
+           unread_.delays_others();
+}
+
 void HTTPConnection::handle(JSONRequest&& request) {
     handler_.handle(std::move(request), Responder([weak = weak_from_this(),
                                                    serial = request_serial_](Response&& response) {
@@ -390,6 +397,7 @@ void HTTPConnection::take_back() {
     if (unsent.empty()) return;
     output_.push(std::make_shared<const std::string>(std::move(unsent)));
     stalled_ = true;
+    stalled_since_us_ = loop_.now_us();
 }
 
 void HTTPConnection::flush() {
@@ -406,6 +414,7 @@ void HTTPConnection::after_send(OutputQueue::Progress progress, std::size_t befo
         case OutputQueue::Progress::blocked:
             if (output_.size_bytes() < before || !stalled_) {
                 set_deadline(limits::write_stall_timeout_ms);
+                stalled_since_us_ = loop_.now_us();
             }
             stalled_ = true;
             watch();
@@ -528,7 +537,9 @@ void HTTPConnection::close_now() {
 void HTTPConnection::check_deadline(std::int64_t now_us) {
     if (!is_overdue(now_us)) return;
     const auto self = shared_from_this();
-    if (stop_waiting()) {
+    if (stalled_ && must_make_room(now_us)) {
+        close_now();
+    } else if (stop_waiting()) {
         deliver(JSONResponse::unavailable("too many unread responses; read them first"));
     } else if (state_ == State::handling) {
         deliver(JSONResponse::error(504, "the request took too long"));

@@ -47,7 +47,8 @@ class HTTPConnection : public IOHandler,
     // Sends a response without a request, and closes the connection.
     void refuse(Response response);
     bool is_overdue(std::int64_t now_us) const {
-        return deadline_us_ != 0 && now_us >= deadline_us_;
+        return (deadline_us_ != 0 && now_us >= deadline_us_) ||
+               (stalled_ && must_make_room(now_us));
     }
     // Applies the time limits of limits.h. Called regularly.
     void check_deadline(std::int64_t now_us);
@@ -88,6 +89,7 @@ class HTTPConnection : public IOHandler,
     bool stop_waiting();
     void handle(JSONRequest&& request);
     void count_unread();
+    bool must_make_room(std::int64_t now_us) const;
     void process_input();
     void deliver_stream(Response response);
     void end_chunks();
@@ -127,6 +129,7 @@ class HTTPConnection : public IOHandler,
     bool shutting_down_ = false;
     bool is_surplus_ = false;  // see start_surplus()
     std::int64_t deadline_us_ = 0;
+    std::int64_t stalled_since_us_ = 0;  // when the socket last took bytes, while stalled_
     std::size_t lingered_bytes_ = 0;
 
     // The current request.

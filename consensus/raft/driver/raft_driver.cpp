@@ -82,25 +82,40 @@ RaftDriver::RaftDriver(const Options& options, const Parts& parts, Restored rest
 }
 
 template <class Work, class Then>
-void RaftDriver::on_disk(Work work, Then then) {
-    auto done = lifetime_.guard([this, then = std::move(then)](auto result) mutable {
-        --disk_tasks_;
-        disk_task_us_ = scheduler_.now_us();
-        then(std::move(*result));
-    });
+void RaftDriver::on_disk(const char* what, Work work, Then then, Pace pace) {
+    auto done = lifetime_.guard(
+        [this, what, pace, then = std::move(then)](auto result, std::int64_t duration_us) mutable {
+            disk_task_ended(what, duration_us, pace);
+            then(std::move(*result));
+        });
     auto failed = lifetime_.guard([this](const std::string& why) { fail(why); });
-    const bool is_queued = disk_.submit([&scheduler = scheduler_, work = std::move(work),
-                                         done = std::move(done),
-                                         failed = std::move(failed)]() mutable {
+    Runnable task = [&scheduler = scheduler_, work = std::move(work), done = std::move(done),
+                     failed = std::move(failed)]() mutable {
         try {
+            const std::int64_t begin_us = scheduler.now_us();
             auto result = std::make_shared<decltype(work())>(work());
-            scheduler.post([done = std::move(done), result]() mutable { done(result); });
+            scheduler.post([done = std::move(done), result,
+                            duration_us = scheduler.now_us() - begin_us]() mutable {
+                done(result, duration_us);
+            });
         } catch (const std::exception& error) {
             scheduler.post([failed, why = std::string(error.what())]() mutable { failed(why); });
         }
-    });
+    };
     if (++disk_tasks_ == 1) disk_task_us_ = scheduler_.now_us();
+    const bool is_queued =
+        pace == Pace::quick ? disk_.submit_quick(std::move(task)) : disk_.submit(std::move(task));
     if (!is_queued) fail("the disk's queue is full");
+}
+
+void RaftDriver::disk_task_ended(const char* what, std::int64_t duration_us, Pace pace) {
+    --disk_tasks_;
+    disk_task_us_ = scheduler_.now_us();
+    has_reported_hang_ = false;
+    if (pace == Pace::quick) note_save_on_loop(duration_us);
+    if (const auto line = slow_tasks_.line_for(what, duration_us, disk_task_us_)) {
+        log()->warn("{}", *line);
+    }
 }
 
 template <class Work, class Then>
@@ -169,6 +184,9 @@ void RaftDriver::tick() {
     if (failed_) return;
     scheduler_.call_after_ms(options_.tick_ms, lifetime_.guard([this] { tick(); }));
     core_.tick();
+    if (disk_hangs() && !std::exchange(has_reported_hang_, true)) {
+        log()->warn("the disk of the log has not responded for {} s", hung_disk_us / 1'000'000);
+    }
     if (is_owner() && disk_hangs()) hand_over_leadership();
     pump();
 }
@@ -267,8 +285,9 @@ std::optional<CommandLog::Snapshot> RaftDriver::read_snapshot() const {
 
 void RaftDriver::drop_entries(std::uint64_t through,
                               std::function<void(std::uint64_t first)> done) {
-    on_disk([&storage = storage_, through] { return storage.drop_entries(through); },
-            std::move(done));
+    on_disk(
+        "deleting old entries",
+        [&storage = storage_, through] { return storage.drop_entries(through); }, std::move(done));
 }
 
 void RaftDriver::confirm(std::function<void(bool confirmed)> done) {
@@ -376,35 +395,36 @@ void RaftDriver::send_chunk(Message message) {
     const auto index = message.snapshot->last.index;
     const auto offset = message.offset;
     const auto bytes = message.chunk_bytes;
-    on_disk([&storage = storage_, index, offset,
-             bytes] { return storage.read_snapshot(index, offset, bytes); },
-            [this, message = std::move(message)](std::string data) mutable {
-                if (data.size() != message.chunk_bytes) {
-                    core_.snapshot_unavailable(message.to);
-                    pump_soon();
-                    return;
-                }
-                message.data = std::move(data);
-                transport_.send(std::move(message));
-                transport_.flush();
-            });
+    on_disk(
+        "reading a snapshot",
+        [&storage = storage_, index, offset, bytes] {
+            return storage.read_snapshot(index, offset, bytes);
+        },
+        [this, message = std::move(message)](std::string data) mutable {
+            if (data.size() != message.chunk_bytes) {
+                core_.snapshot_unavailable(message.to);
+                pump_soon();
+                return;
+            }
+            message.data = std::move(data);
+            transport_.send(std::move(message));
+            transport_.flush();
+        });
 }
 
 void RaftDriver::save(const std::shared_ptr<PersistBatch>& batch) {
     const auto begin_us = scheduler_.now_us();
-    if (may_save_on_loop(*batch)) {
-        const auto result = storage_.save(*batch);
-        note_save_on_loop(scheduler_.now_us() - begin_us);
-        save_finished(batch, result, begin_us);
-    } else {
-        on_disk([&storage = storage_, batch] { return storage.save(*batch); },
-                [this, batch, begin_us](RaftStorage::Result result) {
-                    save_finished(batch, result, begin_us);
-                });
-    }
+    const bool is_quick = may_save_on_loop(*batch);
+    // start() returns with a leader, so it has to wait for the disk. Nobody is served until then.
+    if (is_quick && starting_) return save_finished(batch, storage_.save(*batch), begin_us);
+    on_disk(
+        "syncing a write", [&storage = storage_, batch] { return storage.save(*batch); },
+        [this, batch, begin_us](RaftStorage::Result result) {
+            save_finished(batch, result, begin_us);
+        },
+        is_quick ? Pace::quick : Pace::ordinary);
 }
 
-// Only one thread at a time may use the storage.
 bool RaftDriver::may_save_on_loop(const PersistBatch& batch) const {
     // Several entries come from several clients, whose next requests a leader can read meanwhile.
     const bool delays_clients = is_owner() && recent_save_us_ > quick_save_us;
@@ -450,7 +470,9 @@ void RaftDriver::save_finished(const std::shared_ptr<PersistBatch>& batch,
     if (++saves_since_merge_ < saves_between_merges) return;
     saves_since_merge_ = 0;
     // The next save() returns the error of a merge that fails.
-    on_disk([&storage = storage_] { return storage.merge_when_due(); }, [](RaftStorage::Result) {});
+    on_disk(
+        "a checkpoint", [&storage = storage_] { return storage.merge_when_due(); },
+        [](RaftStorage::Result) {});
 }
 
 void RaftDriver::withdraw_or_retry(const std::shared_ptr<PersistBatch>& batch) {
@@ -519,35 +541,40 @@ void RaftDriver::store_packed(const std::optional<PackedEntries>& packed, std::i
         return pack_entries();  // further entries may have been applied
     }
     next_pack_ = packed->last.index + gavel::limits::raft_block_entries;
-    on_disk([&storage = storage_, packed = *packed] { return storage.replace_entries(packed); },
-            [this, begin_us](RaftStorage::Result) {  // the next save() returns a failure
-                const auto took_ms = (scheduler_.now_us() - begin_us) / 1000;
-                scheduler_.call_after_ms(std::max(min_pack_pause_ms, pack_pauses * took_ms),
-                                         lifetime_.guard([this] {
-                                             is_packing_ = false;
-                                             pack_entries();
-                                         }));
-            });
+    on_disk(
+        "storing compressed entries",
+        [&storage = storage_, packed = *packed] { return storage.replace_entries(packed); },
+        [this, begin_us](RaftStorage::Result) {  // the next save() returns a failure
+            const auto took_ms = (scheduler_.now_us() - begin_us) / 1000;
+            scheduler_.call_after_ms(std::max(min_pack_pause_ms, pack_pauses * took_ms),
+                                     lifetime_.guard([this] {
+                                         is_packing_ = false;
+                                         pack_entries();
+                                     }));
+        });
 }
 
 // ---- snapshots ---------------------------------------------------------------------------------
 
 void RaftDriver::restore(const SharedSnapshotMeta& meta) {
-    on_disk([&storage = storage_,
-             meta] { return storage.read_snapshot(meta->last.index, 0, meta->size_bytes); },
-            [this, meta](const std::string& data) {
-                if (crc32(data) != meta->crc) {
-                    fail("the installed snapshot cannot be read back");
-                    return;
-                }
-                passed_ = meta->last.index;
-                reader_.restore(meta->last.index, data);
-                last_snapshot_ = std::max(last_snapshot_, meta->last.index);
-                core_.applied(meta->last.index);
-                log()->info("restored the state at entry {} from a snapshot of {} bytes",
-                            meta->last.index, meta->size_bytes);
-                pump();
-            });
+    on_disk(
+        "reading a snapshot",
+        [&storage = storage_, meta] {
+            return storage.read_snapshot(meta->last.index, 0, meta->size_bytes);
+        },
+        [this, meta](const std::string& data) {
+            if (crc32(data) != meta->crc) {
+                fail("the installed snapshot cannot be read back");
+                return;
+            }
+            passed_ = meta->last.index;
+            reader_.restore(meta->last.index, data);
+            last_snapshot_ = std::max(last_snapshot_, meta->last.index);
+            core_.applied(meta->last.index);
+            log()->info("restored the state at entry {} from a snapshot of {} bytes",
+                        meta->last.index, meta->size_bytes);
+            pump();
+        });
 }
 
 void RaftDriver::maybe_snapshot() {
@@ -605,6 +632,7 @@ void RaftDriver::store_snapshot(SnapshotMeta meta, Pieces data) {
     meta.size_bytes = bytes.size();
     meta.crc = crc32(bytes);
     on_disk(
+        "storing a snapshot",
         [&storage = storage_, meta, bytes = std::move(bytes)]() mutable {
             return storage.save_snapshot(meta, std::move(bytes));
         },
@@ -615,12 +643,14 @@ void RaftDriver::store_next_rows() {
     in_background(
         [writer = writer_] { writer->pack(); },
         [this] {
-            on_disk([&storage = storage_, writer = writer_] { return writer->store(storage); },
-                    [this](RaftStorage::Result result) {
-                        const bool has_more =
-                            result == RaftStorage::Result::durable && !writer_->is_stored();
-                        has_more ? store_next_rows() : snapshot_stored(writer_->meta(), result);
-                    });
+            on_disk(
+                "storing a snapshot",
+                [&storage = storage_, writer = writer_] { return writer->store(storage); },
+                [this](RaftStorage::Result result) {
+                    const bool has_more =
+                        result == RaftStorage::Result::durable && !writer_->is_stored();
+                    has_more ? store_next_rows() : snapshot_stored(writer_->meta(), result);
+                });
         });
 }
 
@@ -639,6 +669,7 @@ void RaftDriver::snapshot_stored(const SnapshotMeta& meta, RaftStorage::Result r
         log()->info("snapshot at entry {} stored, {} bytes", meta.last.index, meta.size_bytes);
     }
     on_disk(
+        "deleting an old snapshot",
         [&storage = storage_, oldest = core_.oldest_snapshot_in_use()] {
             storage.drop_snapshots_before(oldest);
             return true;
@@ -670,11 +701,13 @@ void RaftDriver::drop_rows(const std::shared_ptr<std::vector<std::uint64_t>>& un
         if (core_.snapshot().last.index >= last_snapshot_) maybe_snapshot();
         return;
     }
-    on_disk([&storage = storage_, unused] { return storage.drop_snapshot_rows(*unused); },
-            [this, unused](RaftStorage::Result result) {  // the next save() returns a failure
-                if (result != RaftStorage::Result::durable) unused->clear();
-                drop_rows(unused);
-            });
+    on_disk(
+        "deleting an old snapshot",
+        [&storage = storage_, unused] { return storage.drop_snapshot_rows(*unused); },
+        [this, unused](RaftStorage::Result result) {  // the next save() returns a failure
+            if (result != RaftStorage::Result::durable) unused->clear();
+            drop_rows(unused);
+        });
 }
 
 // ---- reads -------------------------------------------------------------------------------------

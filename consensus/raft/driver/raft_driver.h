@@ -14,6 +14,7 @@
 #include "common/runtime/scheduler.h"
 #include "common/runtime/worker.h"
 #include "consensus/raft/driver/peer_links.h"
+#include "consensus/raft/driver/slow_disk_log.h"
 #include "consensus/raft/driver/snapshot_writer.h"
 #include "consensus/raft/raft_core.h"
 #include "consensus/raft/raft_invariants.h"
@@ -25,7 +26,7 @@ namespace gavel::raft {
 // the disk has its own thread, messages are sent while it writes, and committed entries are applied
 // on the loop.
 //
-// Loop thread only. Borrows all Parts. `disk` must run its tasks in order on one thread; the driver
+// Loop thread only. Borrows all Parts. `disk` must run its tasks one after the other; the driver
 // alone uses `storage`.
 class RaftDriver : public CommandLog {
   public:
@@ -37,9 +38,9 @@ class RaftDriver : public CommandLog {
         std::uint64_t snapshot_interval_entries = 200'000;
         std::uint64_t keep_entries = 20'000;
         std::uint64_t seed = 0;
-        // Small batches are written on the loop thread while the disk is fast: passing them to the
-        // disk's thread and back takes as long as their fsync. After a slow write, the disk's
-        // thread writes all batches for one second.
+        // Small batches are quick tasks (Executor::submit_quick()) while the disk is fast: passing
+        // them to the disk's thread and back takes as long as their fsync. After a slow write, the
+        // disk's thread writes all batches for one second.
         bool saves_on_loop = false;
         // No other service runs in the processes of the nodes, so no event stream depends on a
         // follower. The leader then sends deferred entries less often, and all nodes write on
@@ -155,9 +156,12 @@ class RaftDriver : public CommandLog {
     void send_deferred_later();
     void report_change();
     void fail(const std::string& why);
-    // Runs `work` on the disk's thread, then `then` with its result on the loop.
+    // Runs `work` as a task of the disk, then `then` with its result on the loop. `what` names the
+    // task in the warning that it was slow.
+    enum class Pace : std::uint8_t { ordinary, quick };
     template <class Work, class Then>
-    void on_disk(Work work, Then then);
+    void on_disk(const char* what, Work work, Then then, Pace pace = Pace::ordinary);
+    void disk_task_ended(const char* what, std::int64_t duration_us, Pace pace);
     // Runs `work` on the background thread, then `then` on the loop.
     template <class Work, class Then>
     void in_background(Work work, Then then);
@@ -191,7 +195,9 @@ class RaftDriver : public CommandLog {
     std::int64_t may_lag_until_us_ = 0;  // see may_lack_deferred()
 
     bool disk_full_ = false;
-    std::size_t disk_tasks_ = 0;       // on the disk's thread
+    bool has_reported_hang_ = false;
+    SlowDiskLog slow_tasks_;
+    std::size_t disk_tasks_ = 0;       // that have not ended
     std::int64_t disk_task_us_ = 0;    // when the oldest of them began
     std::int64_t recent_save_us_ = 0;  // moving average of the writes on the loop
     std::int64_t save_on_loop_again_us_ = 0;

@@ -237,7 +237,7 @@ void RaftNode::open() {
         parse_number<std::uint8_t>(storage_.identity(founders_version_record)).value_or(0);
     StateMachine& reader = make_reader_(opening);
     opening.snapshot.reset();
-    disk_ = host_.make_thread("raft-disk");
+    disk_ = host_.make_thread("raft-disk", {.has_quick_tasks = true});
     background_ = host_.make_thread("raft-background", {.background = true});
     links_.set_caller(id(), caller_headers());
     search_ = std::make_unique<MemberSearch>(

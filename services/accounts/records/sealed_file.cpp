@@ -5,15 +5,16 @@
 
 #include "common/base/json.h"
 #include "common/logging/logging.h"
-#include "common/storage/files.h"
 
 namespace gavel::accounts {
 
 SealedFile::SealedFile(Host& host, std::string path, const std::vector<std::string>& secrets)
-    : path_(std::move(path)), sealer_(host, secrets, "copies from the log") {
+    : path_(std::move(path)),
+      sealer_(host, secrets, "copies from the log"),
+      file_(host, path_, "accounts_service", "a copy from the log is outdated") {
     if (path_.empty()) return;
     try {
-        if (const auto text = sealer_.decrypt(read_file(path_).value_or(""))) {
+        if (const auto text = sealer_.decrypt(host.read_file(path_).value_or(""))) {
             value_ = parse_json(*text);
         }
     } catch (const std::exception& error) {
@@ -25,12 +26,7 @@ void SealedFile::store(nlohmann::json value) {
     if (value.empty()) value = nullptr;
     if (path_.empty() || value == value_) return;
     value_ = std::move(value);
-    try {
-        if (value_.is_null()) return remove_file(path_);
-        write_private_file(path_, sealer_.encrypt(json_text(value_)));
-    } catch (const std::exception& error) {
-        service_logger("accounts_service")->warn("{}", error.what());
-    }
+    file_.replace(value_.is_null() ? "" : sealer_.encrypt(json_text(value_)));
 }
 
 }  // namespace gavel::accounts

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "common/host/background_file.h"
 #include "common/host/host.h"
 #include "services/accounts/records/mailed_link.h"
 
@@ -19,13 +20,14 @@ class SealedFile {
 
     // Null if there is no file, or it cannot be decrypted.
     const nlohmann::json& value() const { return value_; }
-    // Writes only a changed value. An empty one deletes the file.
+    // Writes only a changed value, in the background. An empty one deletes the file.
     void store(nlohmann::json value);
 
   private:
     const std::string path_;
     const Sealer sealer_;
     nlohmann::json value_;
+    BackgroundFile file_;
 };
 
 }  // namespace gavel::accounts

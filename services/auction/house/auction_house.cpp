@@ -121,12 +121,14 @@ void AuctionHouse::owner_changed() {
     confirm_current();
     if (!log_->is_owner() || options_.waits_for_time()) {
         owns_log_ = false;
+        appended_index_ = 0;
         expiry_.reset();
         cover_.reset();
         return;
     }
     if (owns_log_ && owned_epoch_ == log_->epoch()) return;
     owns_log_ = true;
+    appended_index_ = 0;
     if (owned_epoch_ != log_->epoch()) wanted_listing_.cancel();
     owned_epoch_ = log_->epoch();
     // After an election, log time is running already.
@@ -171,6 +173,8 @@ void AuctionHouse::submit(Command command, Done done) {
         done(refusal_of(appended.error), nullptr);
         return;
     }
+    if (appended_index_ <= live_.book().last_index()) progress_us_ = now_us;
+    appended_index_ = appended.index;
     const std::int64_t deadline_us = now_us + limits::command_timeout_ms * 1000;
     const bool needs_cover = cover_ && cover_->is_sealed_bid(command.action);
     pending_.push_back(
@@ -328,6 +332,7 @@ void AuctionHouse::refuse_pending_while(SubmitError refusal, Condition condition
 }
 
 void AuctionHouse::withdrawn(std::uint64_t first) {
+    appended_index_ = std::min(appended_index_, first - 1);
     std::deque<Pending> never;
     while (!pending_.empty() && pending_.back().index >= first) {
         never.push_front(std::move(pending_.back()));
@@ -342,6 +347,7 @@ void AuctionHouse::apply(const std::vector<LogEntry>& entries) {
     applied_.reserve(entries.size());
     for (const auto& entry : entries) apply_entry(entry);
     const std::uint64_t index = live_.book().last_index();
+    if (index < appended_index_) progress_us_ = scheduler().now_us();
     // A vote to commit changes no view, and the decision usually follows it at once.
     const bool is_vote = entries.size() == 1 && applied_.size() == 1 &&
                          applied_.front()->outcome.code == OutcomeCode::prepared;
@@ -454,7 +460,17 @@ void AuctionHouse::tick() {
 // Only a book with all earlier entries shows which lots an outage concerns.
 bool AuctionHouse::note_service(OutageWatch::Gateway gateway) {
     if (!is_caught_up_owner()) return !outages_->may_be_outage();
-    return log_->append_error() != AppendError::full && outages_->note_service(gateway);
+    if (log_->append_error() == AppendError::full) return false;
+    if (!is_stalled()) return outages_->note_service(gateway);
+    // A stall may be short, so bids keep their time and their place until it is an outage.
+    outages_->note_stall();
+    return !outages_->may_be_outage();
+}
+
+bool AuctionHouse::is_stalled() const {
+    constexpr std::int64_t stalled_after_us = 1'000'000;
+    return live_.book().last_index() < appended_index_ &&
+           host_.loop().now_us() - progress_us_ > stalled_after_us;
 }
 
 // The next report comes just after the next end, which therefore waits only a moment for it.
@@ -491,7 +507,7 @@ bool AuctionHouse::is_held(AuctionId id, std::int64_t due_us) const {
     if (lot != nullptr && clock_watch_->disputes_end_of(*lot)) return true;
     const std::int64_t now_us = clock_.now_us();
     if (due_us > now_us) return false;
-    if (outages_->is_giving_back()) return true;
+    if (outages_->is_giving_back() || is_stalled()) return true;
     if (lot == nullptr) return outages_->lacks_gateway_since(due_us);  // a sale
     if (!lot->time_is_over(now_us)) return false;
     return clock_watch_->may_have_skipped() ||
@@ -500,9 +516,9 @@ bool AuctionHouse::is_held(AuctionId id, std::int64_t due_us) const {
 }
 
 SubmitError AuctionHouse::hold_on(const Command& command) const {
-    const bool may_have_skipped = clock_watch_->may_have_skipped();
+    const bool may_get_time = clock_watch_->may_have_skipped() || is_stalled();
     const bool is_quiet =
-        clock_.disputed_unix_us() == 0 && !may_have_skipped && !outages_->is_gateway_outage();
+        clock_.disputed_unix_us() == 0 && !may_get_time && !outages_->is_gateway_outage();
     const Action& action = command.action;
     if (is_quiet || !expiry_) return SubmitError::none;
     const Auction* const lot = live_.book().find(auction_of(action));
@@ -514,7 +530,7 @@ SubmitError AuctionHouse::hold_on(const Command& command) const {
     }
     // A gateway that has just returned can be faster with any request than with its report.
     const bool may_move =
-        (bids && may_have_skipped) || (needs_gateway(*lot) && outages_->is_gateway_outage());
+        (bids && may_get_time) || (needs_gateway(*lot) && outages_->is_gateway_outage());
     return may_move ? SubmitError::end_undecided : SubmitError::none;
 }
 

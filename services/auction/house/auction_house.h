@@ -199,6 +199,8 @@ class AuctionHouse : public StateMachine {
     void keep_served(const ServedTimes& times);
     // See OutageWatch::note_service(). False if no command may be appended now.
     bool note_service(OutageWatch::Gateway gateway = OutageWatch::Gateway::unknown);
+    // True while appended entries have waited for a second in which none was applied.
+    bool is_stalled() const;
     void tick();
     bool append_cover(Command command);
     bool is_held(AuctionId id, std::int64_t due_us) const;
@@ -242,6 +244,8 @@ class AuctionHouse : public StateMachine {
     LogClock clock_;
     TimerId clock_timer_;
     WantedListing wanted_listing_;
+    std::uint64_t appended_index_ = 0;  // of this owner's last entry, if that can still be applied
+    std::int64_t progress_us_ = 0;      // when the wait for the next of its entries began
     std::optional<OutageWatch> outages_;     // set by the constructor
     std::optional<ClockWatch> clock_watch_;  // likewise
     std::unique_ptr<ExpiryWatch> expiry_;  // set while this process owns the log and has caught up

@@ -43,7 +43,7 @@ void OutageWatch::learn_from_book() {
 
 bool OutageWatch::note_service(Gateway gateway) {
     if (is_giving_back_) return true;
-    if (may_be_outage()) learn_from_book();
+    if (may_be_outage() && !has_stalled_) learn_from_book();
     const std::int64_t now_us = parts_.clock.now_us();
     const bool has_gateway = gateway == Gateway::present || parts_.has_own_gateway;
     const ServedTimes now{now_us, has_gateway ? now_us : served_.gateway_us};
@@ -90,6 +90,7 @@ void OutageWatch::give_back(const GiveTimeBack& outage, const ServedTimes& then)
 
 void OutageWatch::advance(const ServedTimes& times) {
     const bool is_first_gateway = served_.gateway_us == 0 && times.gateway_us != 0;
+    if (times.direct_us != served_.direct_us) has_stalled_ = false;
     served_ = times;
     if (!is_first_gateway && std::abs(times.direct_us - kept_us_) < keep_every_us) return;
     kept_us_ = times.direct_us;

@@ -44,6 +44,9 @@ class OutageWatch {
     // REQUIRES: the book has every entry of earlier owners
     enum class Gateway : std::uint8_t { unknown, present };
     bool note_service(Gateway gateway = Gateway::unknown);
+    // Notes that the log takes entries but commits none, so that nobody learns of a bid. These
+    // entries are no sign of service, and an outage is measured from the last note_service().
+    void note_stall() { has_stalled_ = true; }
     // Treats the time since this log time as an outage, although the house has served.
     // REQUIRES: !is_giving_back()
     void give_back_since(std::int64_t since_us);
@@ -73,6 +76,7 @@ class OutageWatch {
     std::int64_t earlier_served_us_;  // 0 once it is part of `served_`
     std::int64_t kept_us_ = 0;        // `direct_us` of the times that were stored last
     bool is_giving_back_ = false;
+    bool has_stalled_ = false;  // since the times last advanced
     Lifetime lifetime_;
 };
 

@@ -53,13 +53,7 @@ Task<bool> SetupSessions::store(std::string sha256) {
 // operator out of the page that reports it.
 void SetupSessions::set_waiting(std::string lines) {
     waiting_ = std::move(lines);
-    try {
-        if (waiting_.empty()) return parts_.host.remove_file(parts_.path);
-        parts_.host.write_private_file(parts_.path, waiting_);
-    } catch (const std::runtime_error& error) {
-        service_logger("gavel")->warn("a setup session may not outlast a restart: {}",
-                                      error.what());
-    }
+    file_.replace(waiting_);
 }
 
 Task<> SetupSessions::move_waiting() {

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "common/host/background_file.h"
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
@@ -46,6 +47,8 @@ class SetupSessions {
 
     const Parts parts_;
     std::string waiting_;  // the lines of the file
+    BackgroundFile file_{parts_.host, parts_.path, "gavel",
+                         "a setup session may not outlast a restart"};
     bool is_moving_ = false;
     Tasks tasks_;
 };

@@ -161,8 +161,9 @@ void HealthWatch::note_coordinators_and_setup(const Answers& answers) {
 // Each machine sends its own sign-in mails, but only the leader sends those of the outbox. Mails
 // can also wait there for a mail server that is not set, as after a restore.
 std::vector<SharedProbe::Target> HealthWatch::providers() const {
-    const bool has_leader = std::any_of(facts_.nodes.begin(), facts_.nodes.end(),
-                                        [](const auto& node) { return node.is_leader; });
+    // A node passes requests on to its leader, even if this gateway does not know that one.
+    const bool has_leader = std::ranges::any_of(
+        facts_.nodes, [](const auto& node) { return node.is_leader || node.knows_leader; });
     const auto can_answer = [&](std::string_view name) {
         return has_leader &&
                std::any_of(facts_.services.begin(), facts_.services.end(),
@@ -180,6 +181,8 @@ void HealthWatch::note_providers(const Answers& answers) {
     const SharedProbe::Answer& outbox = answers[2];
     json stripe = cards.object();
     facts_.is_leader_confirmed = cards.ok();
+    // After a failover, the leader that has confirmed is another one than the nodes have named.
+    facts_.is_leader_relayed = cards.ok() && parts_.cluster.is_url_of_leader(cards.leader);
     if (cards.was_asked) facts_.cards = state_of_provider(cards, stripe["failing"] == true);
     if (cards.ok()) {
         facts_.is_restore_waiting = stripe.contains("restore_waiting");

@@ -9,6 +9,7 @@
 #include "common/base/json.h"
 #include "common/base/json_text.h"
 #include "common/base/json_writer.h"
+#include "common/http/client/cluster_service_client.h"
 #include "common/http/network_address.h"
 #include "common/http/url.h"
 #include "common/logging/logging.h"
@@ -169,7 +170,8 @@ Task<SharedProbe::Answer> SharedProbe::ask(Target target, std::int64_t began_us)
     request.caller.is_house = target.is_by_house;
     ServiceResult result = co_await target.client->call(std::move(request));
     co_return Answer{true, result.ok() ? result.response.status : 0,
-                     std::move(result.response.body), scheduler_.now_us() - began_us};
+                     std::move(result.response.body), scheduler_.now_us() - began_us,
+                     std::string(result.response.headers.find(leader_header).value_or(""))};
 }
 
 ClusterStatus::ClusterStatus(Scheduler& scheduler, ServiceClient& auctions, Nodes nodes,
@@ -219,7 +221,10 @@ void ClusterStatus::add_facts(HealthFacts& facts) {
         return;
     }
     const json cluster = render(answers_, true);
+    const std::string leader_name =
+        cluster["leader_id"].is_null() ? "" : json_text(cluster["leader_id"]);
     auto earlier_names = std::exchange(names_, {});
+    std::vector<std::size_t> without_id;
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
         const json& described = cluster["nodes"][i];
         const json& id = described["node_id"];
@@ -229,9 +234,32 @@ void ClusterStatus::add_facts(HealthFacts& facts) {
         node.name = names_[address] = id.is_null() ? earlier_names[address] : json_text(id);
         node.is_voter = described["voter"] != false;
         // The others may still name a node that has given up the lead.
-        const bool is_named = !id.is_null() && id == cluster["leader_id"];
-        node.is_leader = is_named && (node.is_leader || !node.answers);
+        node.is_leader = node.name == leader_name && (node.is_leader || !node.answers);
+        if (node.name == address) without_id.push_back(i);
     }
+    // This gateway may call the leader by another address than the nodes do, and never have had its
+    // answer. If all other nodes are known, the remaining one leads.
+    const auto is_leader = [&](const HealthFacts::Node& node) { return node.name == leader_name; };
+    if (without_id.size() != 1 || leader_name.empty() ||
+        std::ranges::any_of(facts.nodes, is_leader))
+        return;
+    HealthFacts::Node& remaining = facts.nodes[without_id.front()];
+    if (remaining.answers) return;
+    remaining.name = leader_name;
+    remaining.is_leader = true;
+}
+
+bool ClusterStatus::is_url_of_leader(const std::string& url) const {
+    if (nodes_.empty()) return false;
+    const json leader_id = render(answers_, true)["leader_id"];
+    const auto is_it = [&](const json& member) {
+        const std::string its_url = text_member(member, "url");
+        return number_in(member, "id") == leader_id && (its_url == url || its_url == url + "/");
+    };
+    for (std::size_t i = 1; i < answers_.size(); i += 2) {
+        if (!find_in(list_in(answers_[i].object(), "members"), is_it).is_null()) return true;
+    }
+    return false;
 }
 
 std::optional<ClusterStatus::Leader> ClusterStatus::leader() const {

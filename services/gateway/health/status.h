@@ -35,6 +35,7 @@ class SharedProbe {
         int status = 0;  // 0: there was no response
         std::string body;
         std::int64_t latency_us = 0;  // until the answer, or until the request failed
+        std::string leader = {};      // the response's leader_header
 
         bool ok() const { return status == 200; }
         // Null unless the service has answered with status 200 and a JSON object.
@@ -101,6 +102,8 @@ class ClusterStatus {
     void add_facts(HealthFacts& facts);
     // Nothing without a cluster, or if no leader answers.
     std::optional<Leader> leader() const;
+    // True if the nodes know their present leader by this URL, which this gateway may not use.
+    bool is_url_of_leader(const std::string& url) const;
 
     // Returns {"nodes": […], "leader_id": …, "term": …}; {"nodes": []} without a cluster.
     //

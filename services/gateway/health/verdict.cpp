@@ -81,7 +81,8 @@ class HealthJudge {
             if (node.has_replaced_data) {
                 add({"node_data_replaced", node.name});
             } else if (!node.answers) {
-                add({"node_lost", node.name});
+                const bool runs = node.is_leader && facts_.is_leader_relayed;
+                add({runs ? "leader_unreachable" : "node_lost", node.name});
             } else if (node.has_full_disk) {
                 add({"node_disk_full", node.name});
             } else if (node.has_hung_disk) {

@@ -56,7 +56,8 @@ struct HealthFacts {
     bool is_auction_service_ready = false;   // the node that this gateway reads from
     // A leader has answered a read, after a majority or the database had confirmed its leadership.
     bool is_leader_confirmed = false;
-    bool do_bids_fail = false;  // see BidFailures
+    bool is_leader_relayed = false;  // that was the leader of `nodes`, through another node
+    bool do_bids_fail = false;       // see BidFailures
     std::vector<Service> services;
     std::vector<Service> coordinators;
     // The added participants, each with the number of coordinators that get no answer from it.

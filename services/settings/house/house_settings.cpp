@@ -184,7 +184,8 @@ void HouseSettings::put_in_force() {
     tasks_.add(move_in_next_turn());
 }
 
-// The process restarts only after the copy is written. Otherwise it would restart for ever.
+// The process restarts only after the copy is written. Otherwise it would restart for ever. The
+// loop waits for this write, because it must not go on serving with an ACCESS that is outdated.
 void HouseSettings::keep_start_copy() {
     if (const SettingValues wanted = needing_restart(house_); wanted != start_copy_) {
         try {
@@ -203,9 +204,26 @@ void HouseSettings::keep_start_copy() {
 
 // ---- Writing -----------------------------------------------------------------------------------
 
-void HouseSettings::change_own_values(const SettingValues& values) {
-    if (values == own_) return;
-    SavedSetup::update(parts_.settings.data_dir, [&](SavedSetup& saved) { saved.values = values; });
+Task<> HouseSettings::update_file(std::function<void(SavedSetup&)> edit) {
+    if (file_thread_ == nullptr) file_thread_ = parts_.host.make_thread("setup file");
+    return run_on(*file_thread_, parts_.host.loop(),
+                  std::bind_front(&SavedSetup::update, parts_.settings.data_dir, std::move(edit)));
+}
+
+Task<> HouseSettings::change_own_values(std::function<SettingValues(const SettingValues&)> edit) {
+    constexpr std::int64_t check_again_ms = 20;
+    while (is_changing_own_) co_await pause_ms(parts_.host.loop(), check_again_ms);
+    const SettingValues values = edit(own_);
+    if (values == own_) co_return;
+    is_changing_own_ = true;
+    const auto replace = [values](SavedSetup& saved) { saved.values = values; };
+    try {
+        co_await update_file(replace);
+    } catch (...) {
+        is_changing_own_ = false;
+        throw;
+    }
+    is_changing_own_ = false;
     own_ = values;
     put_in_force();
 }
@@ -217,6 +235,7 @@ void HouseSettings::move_own_values() {
     const bool seals = needs_sealing_ && parts_.node != nullptr && parts_.node->leads();
     const bool is_possible = state_.is_durable && !state_.awaits_sealed;
     if ((has_moved_ && !seals) || is_moving_ || is_restarting_ || !is_possible) return;
+    if (is_changing_own_) return;  // its end begins another move
     try {
         const SavedSetup saved = SavedSetup::read(parts_.settings.data_dir);
         const auto move_into = [this, saved](OpenedSetup& house) {
@@ -228,13 +247,26 @@ void HouseSettings::move_own_values() {
         const SettingValues kept = move_into(moved);
         if (moved != opened_ || seals) return tasks_.add(store_move(move_into));
         if (needing_restart(house_) != start_copy_) return;
-        change_own_values(kept);
-        SavedSetup::update(parts_.settings.data_dir,
-                           [](SavedSetup& file) { file.is_chosen = false; });
-        has_moved_ = true;
+        has_moved_ = kept == own_ && !saved.is_chosen;
+        if (!has_moved_) tasks_.add(finish_move(kept));
     } catch (const std::runtime_error& error) {
         warn_once(error.what());
     }
+}
+
+// Removes from setup.json what has moved to the log. Another move checks that nothing is left.
+Task<> HouseSettings::finish_move(SettingValues kept) {
+    const auto keep = [kept](const SettingValues&) { return kept; };
+    const auto unmark = [](SavedSetup& file) { file.is_chosen = false; };
+    is_moving_ = true;
+    try {
+        co_await change_own_values(keep);
+        co_await update_file(unmark);
+        tasks_.add(move_in_next_turn());
+    } catch (const std::runtime_error& error) {
+        warn_once(error.what());
+    }
+    is_moving_ = false;
 }
 
 // For callers that may run while the log is applied, when no command can be appended.

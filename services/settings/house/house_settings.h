@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -15,6 +16,7 @@
 namespace gavel {
 
 class AuctionNode;
+struct SavedSetup;
 
 // Keeps one process in step with the settings of the house (README.md), and stores changes of them.
 // Loop thread only; borrows all parts.
@@ -63,8 +65,11 @@ class HouseSettings {
     // 204 once the change is durable and in force in this process.
     using Edit = std::function<void(OpenedSetup&)>;
     Task<Response> change(Edit edit);
-    // Replaces the values of setup.json. Throws std::runtime_error.
-    void change_own_values(const SettingValues& values);
+    // Replaces the values of setup.json by what `edit` makes of them, after any earlier change.
+    // Throws std::runtime_error.
+    Task<> change_own_values(std::function<SettingValues(const SettingValues&)> edit);
+    // SavedSetup::update() on another thread, so `edit` must own its data.
+    Task<> update_file(std::function<void(SavedSetup&)> edit);
 
   private:
     Task<> watch();
@@ -77,6 +82,7 @@ class HouseSettings {
     void move_own_values();
     Task<> move_in_next_turn();
     Task<> store_move(Edit move);
+    Task<> finish_move(SettingValues kept);
     void warn_once(const std::string& text);
 
     const Parts parts_;
@@ -105,6 +111,8 @@ class HouseSettings {
     bool is_moving_ = false;
     bool has_moved_ = false;  // move_own_values() has nothing to do for this state
     bool is_restarting_ = false;
+    bool is_changing_own_ = false;
+    std::unique_ptr<Executor> file_thread_;  // starts when it is first needed
     Tasks tasks_;
 };
 

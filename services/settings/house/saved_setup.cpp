@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <exception>
+#include <mutex>
 
 #include "common/base/json.h"
 #include "common/storage/files.h"
@@ -50,6 +51,8 @@ SavedSetup SavedSetup::read(const std::string& data_dir) {
 
 void SavedSetup::update(const std::string& data_dir,
                         const std::function<void(SavedSetup&)>& change) {
+    static std::mutex one_writer;
+    const std::lock_guard lock(one_writer);
     const SavedSetup before = read(data_dir);
     SavedSetup saved = before;
     change(saved);

@@ -35,6 +35,8 @@ struct SavedSetup {
     // Empty without the file. Throws ConfigError if it cannot be read.
     static SavedSetup read(const std::string& data_dir);
     // Reads, changes, and writes the file if the change has an effect. Throws std::runtime_error.
+    // Any thread. It waits for the disk, so a process that serves uses
+    // HouseSettings::update_file().
     static void update(const std::string& data_dir, const std::function<void(SavedSetup&)>& change);
     // Only logs a failure, for callers that a full disk must not stop.
     static void try_update(const std::string& data_dir,

@@ -526,6 +526,35 @@ TEST_CASE("the time without a leader or with a full disk is given back, also if 
     CHECK(std::abs(o.left_s(id) - 200) <= 2);
 }
 
+TEST_CASE("the time in which the log commits nothing is given back, although it takes bids") {
+    Owner o;
+    const AuctionId id = o.make(600);
+    const AuctionId other = o.make(3'600);
+    o.pass_s(595);
+    o.submit(bid(id, "ann", 60));
+    o.scheduler.advance_ms(7'000);
+    CHECK(o.house->hold_on(bid(id, "bob", 70)) == SubmitError::end_undecided);
+    o.submit(bid(other, "bob", 70));
+    o.scheduler.advance_ms(6'000);
+    CHECK(o.submit(bid(other, "cy", 80))->at(0).refusal == SubmitError::no_leader);
+    o.apply();
+    o.pass_s(1);
+    CHECK(o.status(id) == AuctionStatus::open);
+    CHECK(std::abs(o.left_s(id) - 120) <= 2);
+}
+
+TEST_CASE("a log that is slow, or stalls for a few seconds, causes no outage") {
+    Owner o;
+    const AuctionId id = o.make(30);
+    for (int i = 0; i < 10; ++i) {
+        o.submit(bid(id, "ann", 60 + i));
+        o.scheduler.advance_ms(4'000);
+        o.apply();
+    }
+    o.pass_s(1);
+    CHECK(o.status(id) == AuctionStatus::ended);
+}
+
 TEST_CASE("an owner that has lost its majority ends no lot, also before it notices that") {
     Owner o;
     const AuctionId id = o.make(300);

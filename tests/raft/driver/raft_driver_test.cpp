@@ -25,10 +25,19 @@ class SentMessages : public Transport {
     std::vector<Message> sent;
 };
 
+class CountingDisk : public gavel::testing::ManualExecutor {
+  public:
+    bool submit_quick(Runnable task) override {
+        ++quick_tasks;
+        return submit(std::move(task));
+    }
+    std::size_t quick_tasks = 0;
+};
+
 // One node of a cluster. The test plays the other nodes.
 struct Driving {
     gavel::testing::ManualScheduler scheduler;
-    gavel::testing::ManualExecutor disk;
+    CountingDisk disk;
     gavel::testing::ManualExecutor background;
     testing::FakeStorage storage;
     testing::CommandList machine;
@@ -118,8 +127,26 @@ TEST_CASE("after a failed fsync the node acknowledges nothing and ends") {
     CHECK(d.transport.sent.size() == sent);
 }
 
-TEST_CASE("a disk hangs when its oldest task has taken five seconds") {
-    Driving d(1);
+TEST_CASE("slow tasks of the disk get a limited number of lines, which count the others") {
+    SlowDiskLog lines;
+    CHECK_FALSE(lines.line_for("a sync", SlowDiskLog::slow_us - 1, 0));
+    for (int i = 0; i < SlowDiskLog::lines_per_minute + 3; ++i) {
+        const auto line = lines.line_for("a sync", 300'000, i * 1'000'000LL);
+        CHECK(line.value_or("") == (i < SlowDiskLog::lines_per_minute
+                                        ? "the disk of the log is slow: a sync took 300 ms"
+                                        : ""));
+    }
+    CHECK(lines.line_for("a sync", 300'000, 60'000'000).value().ends_with("such line: 3"));
+    CHECK(lines.line_for("a sync", 300'000, 61'000'000).value().ends_with("300 ms"));
+}
+
+TEST_CASE("a disk hangs when its oldest task has taken five seconds, also a quick one") {
+    RaftDriver::Options options;
+    SUBCASE("on the disk's thread") {}
+    SUBCASE("on the loop's thread") {
+        options.saves_on_loop = true;
+    }
+    Driving d(1, 1'000, 0, options);
     d.lead();
     d.scheduler.advance_ms(60'000);
     CHECK_FALSE(d.driver->disk_hangs());
@@ -193,10 +220,11 @@ std::size_t saves_on_loop(bool is_dedicated, std::int64_t save_ms) {
     for (Index index = 1; index <= 20; ++index) {
         append.entries = {{index, 1, EntryKind::no_op, {}}};
         d.driver->step(append);
-        d.scheduler.run_ready();
+        d.settle();
         append.log = {index, 1};
     }
-    return d.storage.saved_entries;
+    REQUIRE(d.storage.saved_entries == 20);
+    return d.disk.quick_tasks;
 }
 
 TEST_CASE("only a dedicated follower keeps writing on the loop when a write takes a millisecond") {

@@ -532,7 +532,8 @@ void check_abandoned_transaction(World& world) {
     for (const std::string& node : world.auction_nodes()) {
         const auto vote = world.call(node, {"POST", "/two_phase/vote_request", body});
         if (!vote || vote->status != 200) continue;
-        world.queue().run_until(world.queue().now_us() + 2 * vote_time_ms * 1'000);
+        constexpr std::int64_t commit_ms = 100;  // the abort is only appended at the deadline
+        world.queue().run_until(world.queue().now_us() + (2 * vote_time_ms + commit_ms) * 1'000);
         const auto record = world.read(node, "/transactions/abandoned");
         ++world.statistics().checks;
         if (record && record->at("state") != "ABORT") {

@@ -212,6 +212,30 @@ class BadClients(SystemTest):
         self.assertLess(used_kb, memory_limit_kb(200_000), "they are not rendered in advance")
         self.assertIn(stalled.getsockname()[1], open_connections(port))
 
+    def test_stalled_phones_do_not_block_the_reads_of_their_hall(self):
+        gavel = self.platform()
+        port = gavel.ports["gateway"]
+        for _ in range(60):
+            gavel.create(description="d" * 10_000)
+        before_kb = resident_kb(gavel.one.pid)
+
+        def stall(path: str) -> int:
+            """Returns the connection's port, once its response has begun."""
+            phone = self.enterContext(open_socket(port, 5, 4096))
+            phone.sendall(f"GET {path} HTTP/1.1\r\nHost: test\r\n\r\n".encode())
+            phone.recv(1, socket.MSG_PEEK)
+            return phone.getsockname()[1]
+
+        few = {stall("/api/updates") for _ in range(12)}
+        self.assert_answer(gavel.call("GET", "/api/updates", timeout_s=5), 200)
+        self.assertLessEqual(few, open_connections(port), "they may get their signal back")
+        # These responses exceed the limit of one address, so the stalled ones make room.
+        for path in ("/api/updates", "/api/auctions") * 25:
+            stall(path)
+        self.assert_answer(gavel.call("GET", "/api/updates", timeout_s=5), 200)
+        self.assertFalse(few <= open_connections(port))
+        self.assertLess(resident_kb(gavel.one.pid) - before_kb, memory_limit_kb(100_000))
+
     def test_large_headers_affect_no_other_request_of_the_batch(self):
         gavel = self.platform(separate=True)
         port = gavel.ports["gateway"]

@@ -237,7 +237,20 @@ class Firewalls(NetworkTest):
             self.assertNotEqual(problems_of(gateway)[0], "down")
         slow = [one for one in durations_s if one >= CONNECT_TIMEOUT_S]
         self.assertLessEqual(len(slow), 2, durations_s)
-        wait_verdict(gateway, "degraded", f"node_lost: {leader.id}")
+        wait_verdict(gateway, "degraded", f"leader_unreachable: {leader.id}")
+
+    def test_the_missing_link_is_named_if_the_gateway_has_other_addresses_for_the_nodes(self):
+        cluster = self.named_nodes("node{}.lan")
+        gateway = self.gateway_of(cluster.urls)
+        wait_verdict(gateway, "ok")
+        leader = cluster.wait_leader()
+        self.network.partition({GATEWAY}, {leader.id})
+        wait_verdict(gateway, "degraded", f"leader_unreachable: {leader.id}")
+        gateway.kill()  # the next process never hears from the leader
+        gateway.start()
+        gateway.wait_ready()
+        wait_verdict(gateway, "degraded", f"leader_unreachable: {leader.id}")
+        self.assert_answer(self.bid(gateway, self.lot(gateway)), 200)
 
     @extended
     def test_the_verdict_is_down_while_bids_fail_on_a_path_that_no_probe_takes(self):

@@ -59,6 +59,8 @@ export function wordsForProblem(problem) {
     node_lost: [texts.health.nodeLost({ name }), texts.health.lessReserve, NODES],
     node_cut_off: [texts.health.nodeCutOff({ name }), texts.health.lessReserve,
       'troubleshooting.html#machines-cannot-call-each-other'],
+    leader_unreachable: [texts.health.leaderUnreachable({ name }), texts.health.leaderDetour,
+      'troubleshooting.html#machines-cannot-call-each-other'],
     node_disk_full: [texts.health.nodeDiskFull({ name }), texts.health.lessReserve, DISK],
     node_disk_hangs: [texts.health.nodeDiskHangs({ name }), texts.health.lessReserve, ANY],
     coordinator_lost: [texts.health.coordinatorLost({ name }), texts.health.oneCoordinatorNeeded,
