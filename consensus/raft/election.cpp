@@ -144,7 +144,7 @@ void RaftCore::handle_vote_response(const Message& message) {
 
 void RaftCore::count_vote(NodeId voter, bool granted) {
     tally_.record(voter, granted);
-    switch (tally_.result(voters_)) {
+    switch (tally_.result(quorum_)) {
         case VoteResult::pending: return;
         case VoteResult::won:
             if (role_ == Role::pre_candidate) return start_election(false);
@@ -186,11 +186,8 @@ void RaftCore::tick_leader() {
 }
 
 bool RaftCore::quorum_heard_within(std::uint64_t ticks) const {
-    std::size_t heard = membership().is_voter(config_.id) ? 1 : 0;
-    for (const auto& [id, progress] : peers_) {
-        if (progress.heard_within(ticks, ticks_) && membership().is_voter(id)) ++heard;
-    }
-    return heard >= majority_of(voters_.size());
+    return quorum_.is_reached(
+        [&](NodeId id) { return id == config_.id || peer(id)->heard_within(ticks, ticks_); });
 }
 
 Proposed RaftCore::transfer_leadership(NodeId target) {

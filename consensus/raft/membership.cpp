@@ -1,11 +1,24 @@
 #include "consensus/raft/membership.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "common/base/bytes.h"
 #include "consensus/raft/raft_core.h"
 
 namespace gavel::raft {
+namespace {
+
+// The flag of each voter in the bytes of a joint membership.
+enum class JointPart : std::uint8_t { stays, joins, leaves };
+
+std::string list_of_ids(const std::vector<NodeId>& ids) {
+    std::string list;
+    for (const NodeId id : ids) list += (list.empty() ? "" : ", ") + std::to_string(id);
+    return list;
+}
+
+}  // namespace
 
 Membership Membership::of_voters(const std::vector<NodeId>& ids) {
     std::vector<Member> members;
@@ -41,49 +54,88 @@ std::vector<NodeId> Membership::voters() const {
     return ids;
 }
 
-std::optional<Membership> Membership::after(const MembershipChange& change,
-                                            std::string& why) const {
+bool Membership::is_joining(NodeId id) const {
+    return std::ranges::contains(joining_, id);
+}
+
+bool Membership::is_leaving(NodeId id) const {
+    return std::ranges::contains(leaving_, id);
+}
+
+Quorum Membership::quorum() const {
+    if (!is_joint()) return Quorum(voters());
+    auto old_voters = voters();
+    auto new_voters = old_voters;
+    std::erase_if(old_voters, [this](NodeId id) { return is_joining(id); });
+    std::erase_if(new_voters, [this](NodeId id) { return is_leaving(id); });
+    return {std::move(old_voters), std::move(new_voters)};
+}
+
+Membership::Changed Membership::after(const MembershipChange& change) const {
     using Kind = MembershipChange::Kind;
+    if (is_joint()) return std::unexpected("another change is not complete yet");
+    if (change.address.size() > limits::max_address_bytes) {
+        return std::unexpected("the address is too long");
+    }
+    if (change.kind == Kind::add_learner) return with_learner(change.id, change.address);
+    if (change.kind == Kind::promote) return with_voters(change.promoted, no_node);
+    if (find(change.id) == nullptr) return std::unexpected("the node is not a member");
+    if (change.kind == Kind::remove) return with_voters(change.promoted, change.id);
     auto changed = *this;
-    const auto refuse = [&why](const char* reason) {
-        why = reason;
-        return std::nullopt;
-    };
-    if (change.kind == Kind::add_learner) {
-        const NodeId id = change.id == no_node ? highest_id_ + 1 : change.id;
-        if (find(id) != nullptr) return refuse("the node is a member already");
-        if (id <= highest_id_) return refuse("the id was used before");
-        if (members_.size() >= limits::max_members) {
-            return refuse("the cluster has too many members");
-        }
-        if (change.address.size() > limits::max_address_bytes) {
-            return refuse("the address is too long");
-        }
-        changed.members_.push_back({id, false, change.address});
-        changed.highest_id_ = id;
-        return changed;
-    }
-    const auto found =
-        std::find_if(changed.members_.begin(), changed.members_.end(),
-                     [&change](const Member& member) { return member.id == change.id; });
-    if (found == changed.members_.end()) return refuse("the node is not a member");
-    if (change.kind == Kind::set_address) {
-        if (change.address.size() > limits::max_address_bytes) {
-            return refuse("the address is too long");
-        }
-        found->address = change.address;
-        return changed;
-    }
-    if (change.kind == Kind::promote) {
-        if (found->is_voter) return refuse("the node votes already");
-        found->is_voter = true;
-        return changed;
-    }
-    if (found->is_voter && voters().size() == 1) return refuse("the last voter cannot be removed");
-    changed.members_.erase(found);
+    changed.member(change.id).address = change.address;
     return changed;
 }
 
+Membership::Changed Membership::with_learner(NodeId id, const std::string& address) const {
+    if (id == no_node) id = highest_id_ + 1;
+    if (find(id) != nullptr) return std::unexpected("the node is a member already");
+    if (id <= highest_id_) return std::unexpected("the id was used before");
+    if (members_.size() >= limits::max_members) {
+        return std::unexpected("the cluster has too many members");
+    }
+    auto changed = *this;
+    changed.members_.push_back({id, false, address});
+    changed.highest_id_ = id;
+    return changed;
+}
+
+Membership::Changed Membership::with_voters(const std::vector<NodeId>& promoted,
+                                            NodeId removed) const {
+    if (voters() == std::vector{removed}) {
+        return std::unexpected("the last voter cannot be removed");
+    }
+    auto changed = *this;
+    if (is_voter(removed)) {
+        changed.leaving_ = {removed};
+    } else {
+        std::erase_if(changed.members_, [removed](const Member& one) { return one.id == removed; });
+    }
+    for (const NodeId id : promoted) {
+        if (changed.find(id) == nullptr) return std::unexpected("the node is not a member");
+        if (std::exchange(changed.member(id).is_voter, true)) {
+            return std::unexpected("the node votes already");
+        }
+        changed.joining_.push_back(id);
+    }
+    std::ranges::sort(changed.joining_);
+    const bool needs_joint = changed.joining_.size() + changed.leaving_.size() > 1;
+    return needs_joint ? changed : changed.after_joint();
+}
+
+Membership Membership::after_joint() const {
+    auto next = *this;
+    std::erase_if(next.members_, [this](const Member& one) { return is_leaving(one.id); });
+    next.joining_.clear();
+    next.leaving_.clear();
+    return next;
+}
+
+// REQUIRES: the node is a member
+Member& Membership::member(NodeId id) {
+    return *std::ranges::find(members_, id, &Member::id);
+}
+
+// The members, and in a joint membership then a JointPart for each voter.
 std::string Membership::encode() const {
     ByteWriter out;
     out.u64(highest_id_);
@@ -92,6 +144,11 @@ std::string Membership::encode() const {
         out.u64(member.id);
         out.u8(member.is_voter);
         out.text(member.address);
+    }
+    if (!is_joint()) return out.take();
+    for (const NodeId id : voters()) {
+        using enum JointPart;
+        out.u8(std::to_underlying(is_joining(id) ? joins : is_leaving(id) ? leaves : stays));
     }
     return out.take();
 }
@@ -115,13 +172,27 @@ Membership Membership::decode(std::string_view bytes) {
         if (member.id > decoded.highest_id_) throw MalformedBytes("a member's id is too high");
         decoded.members_.push_back(std::move(member));
     }
+    if (in.at_end()) return decoded;
+    const auto voters = decoded.voters();
+    for (const NodeId id : voters) {
+        switch (static_cast<JointPart>(in.u8())) {
+            case JointPart::stays: break;
+            case JointPart::joins: decoded.joining_.push_back(id); break;
+            case JointPart::leaves: decoded.leaving_.push_back(id); break;
+            default: throw MalformedBytes("a voter's part in a change is unknown");
+        }
+    }
     in.expect_end();
+    if (!decoded.is_joint()) throw MalformedBytes("a joint membership changes no voter");
+    if (decoded.joining_ == voters || decoded.leaving_ == voters) {
+        throw MalformedBytes("a joint membership lacks its old or its new voters");
+    }
     return decoded;
 }
 
-// ---- changes by the leader (thesis 4.1, 4.2) ---------------------------------------------------
+// ---- changes by the leader (thesis 4.1 to 4.3) -------------------------------------------------
 
-Proposed RaftCore::change_membership(const MembershipChange& change) {
+Proposed RaftCore::change_membership(const MembershipChange& change, RollCall& roll_call) {
     auto answer = check_may_propose();
     if (answer.refusal != ProposeError::none) return answer;
     // Otherwise two leaders of different terms could use majorities without a common node.
@@ -131,22 +202,67 @@ Proposed RaftCore::change_membership(const MembershipChange& change) {
     if (change_is_pending()) {
         return {ProposeError::change_pending, "another change is not committed yet"};
     }
-    std::string why;
-    auto changed = membership().after(change, why);
-    if (!changed) return {ProposeError::invalid, why};
+    auto changed = membership().after(change);
+    if (!changed) return {ProposeError::invalid, changed.error()};
     // A voter that is far behind could stop the cluster from committing (thesis 4.2.1).
-    if (change.kind == MembershipChange::Kind::promote && !has_caught_up(change.id)) {
+    if (!std::ranges::all_of(change.promoted, [this](NodeId id) { return has_caught_up(id); })) {
         return {ProposeError::unsafe, "the node has not caught up yet"};
     }
     if (changed->voters() != voters_) {
-        why = why_no_majority_answers(*changed);
-        if (!why.empty()) return {ProposeError::unsafe, why};
+        answer = check_roll_call(change, *changed, roll_call);
+        if (answer.refusal != ProposeError::none) return answer;
     }
-    answer.index = log_.last_index() + 1;
+    append_membership(std::move(*changed));
+    answer.index = log_.last_index();
     answer.term = hard_state_.term;
-    append_own(EntryKind::membership, Payload(changed->encode()));
-    add_membership(answer.index, std::move(*changed));
     return answer;
+}
+
+// A new membership is valid at once, and only its own quorum can commit another one. So if that
+// quorum is dead, the cluster stops for good.
+Proposed RaftCore::check_roll_call(const MembershipChange& change, const Membership& changed,
+                                   RollCall& roll_call) {
+    const auto is_present = [&](NodeId id) { return has_answered(id, roll_call); };
+    const bool has_quorum = changed.quorum().is_reached(is_present);
+    if (is_open(roll_call)) {
+        if (has_quorum && std::ranges::all_of(change.promoted, is_present)) return {};
+    } else if (has_quorum || roll_call.term != hard_state_.term) {
+        roll_call = call_roll();
+    } else {
+        auto missing = changed.voters();
+        std::erase_if(missing, is_present);
+        roll_call = {};
+        return {ProposeError::unsafe,
+                "no majority would be left, because these nodes do not answer: " +
+                    list_of_ids(missing) + "; start them, or remove them first"};
+    }
+    return {ProposeError::not_ready, "the leader waits for the answers of the other nodes"};
+}
+
+RollCall RaftCore::call_roll() {
+    for (auto& [id, progress] : peers_) progress.heartbeat_due = true;
+    return {hard_state_.term, reads_.next_round(), ticks_ + config_.election_ticks_min};
+}
+
+bool RaftCore::is_open(const RollCall& roll_call) const {
+    return is_leader() && roll_call.term == hard_state_.term && ticks_ <= roll_call.last_tick;
+}
+
+bool RaftCore::has_answered(NodeId id, const RollCall& roll_call) const {
+    return roll_call.term == hard_state_.term && has_confirmed(id, roll_call.round);
+}
+
+// The second step of joint consensus, which any leader takes: from now on no node can be elected
+// without the joint entry, so the old voters can no longer decide alone (paper 6).
+// REQUIRES: committed_own_term()
+void RaftCore::leave_joint_if_committed() {
+    if (!membership().is_joint() || change_is_pending()) return;
+    append_membership(membership().after_joint());
+}
+
+void RaftCore::append_membership(Membership membership) {
+    append_own(EntryKind::membership, Payload(membership.encode()));
+    add_membership(log_.last_index(), std::move(membership));
 }
 
 bool RaftCore::answers(NodeId id) const {
@@ -159,23 +275,6 @@ bool RaftCore::has_caught_up(NodeId id) const {
     const auto* progress = peer(id);
     return progress != nullptr && answers(id) && progress->state() == Progress::State::replicate &&
            progress->match() + config_.promote_lag_entries >= log_.last_index();
-}
-
-// "" when a majority of the changed membership answers.
-std::string RaftCore::why_no_majority_answers(const Membership& changed) const {
-    std::string missing;
-    std::size_t answering = 0;
-    const auto voters = changed.voters();
-    for (const auto voter : voters) {
-        if (answers(voter)) {
-            ++answering;
-        } else {
-            missing += (missing.empty() ? "" : ", ") + std::to_string(voter);
-        }
-    }
-    if (answering >= majority_of(voters.size())) return {};
-    return "no majority would be left, because these nodes do not answer: " + missing +
-           "; start them, or remove them first";
 }
 
 // The new membership is valid at once, committed or not (thesis 4.1).
@@ -195,6 +294,7 @@ void RaftCore::drop_memberships_from(Index index) {
 
 void RaftCore::membership_changed() {
     voters_ = membership().voters();
+    quorum_ = membership().quorum();
     if (!is_leader()) return;
     std::erase_if(peers_,
                   [this](const auto& peer) { return membership().find(peer.first) == nullptr; });

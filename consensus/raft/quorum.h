@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <limits>
+#include <map>
+#include <utility>
 #include <vector>
 
 #include "consensus/raft/types.h"
@@ -26,44 +29,70 @@ inline Index majority_index(std::vector<Index>& matches) {
     return *place;
 }
 
-enum class VoteResult : std::uint8_t { pending, won, lost };
+// The nodes whose agreement decides an election, a commit or a read. Normally that is a majority of
+// the voters. During joint consensus it is a majority of the old voters and also a majority of the
+// new ones, so that neither group can decide alone (paper 6).
+class Quorum {
+  public:
+    using Voters = std::vector<NodeId>;
 
-// The result of an election. It is lost when the remaining voters are too few for a majority.
-constexpr VoteResult vote_result(std::size_t voters, std::size_t granted, std::size_t rejected) {
-    if (granted >= majority_of(voters)) return VoteResult::won;
-    if (voters - rejected < majority_of(voters)) return VoteResult::lost;
-    return VoteResult::pending;
-}
+    explicit Quorum(Voters voters = {}) : groups_{std::move(voters)} {}
+    Quorum(Voters old_voters, Voters new_voters)
+        : groups_{std::move(old_voters), std::move(new_voters)} {}
+
+    // One group of voters, or the old and the new one.
+    const std::vector<Voters>& groups() const { return groups_; }
+
+    // True if `agrees(id)` holds for a majority of each group.
+    template <class Predicate>
+    bool is_reached(const Predicate& agrees) const {
+        return std::ranges::all_of(groups_, [&agrees](const Voters& voters) {
+            return std::cmp_greater_equal(std::ranges::count_if(voters, agrees),
+                                          majority_of(voters.size()));
+        });
+    }
+
+    // The highest index that a majority of each group has, where a voter has `match_of(id)`.
+    template <class Function>
+    Index reached_index(const Function& match_of) const {
+        Index reached = std::numeric_limits<Index>::max();
+        for (const Voters& voters : groups_) {
+            std::vector<Index> matches(voters.size());
+            std::ranges::transform(voters, matches.begin(), match_of);
+            reached = std::min(reached, majority_index(matches));
+        }
+        return reached;
+    }
+
+  private:
+    std::vector<Voters> groups_;
+};
+
+enum class VoteResult : std::uint8_t { pending, won, lost };
 
 // The votes of one election. A repeated answer counts once (figure 2, Candidates).
 class VoteTally {
   public:
     void clear() { answers_.clear(); }
 
-    void record(NodeId voter, bool granted) {
-        for (const auto& answer : answers_) {
-            if (answer.voter == voter) return;
-        }
-        answers_.push_back({voter, granted});
-    }
+    void record(NodeId voter, bool granted) { answers_.try_emplace(voter, granted); }
 
-    // Counts only the answers of `voters`.
-    VoteResult result(const std::vector<NodeId>& voters) const {
-        std::size_t granted = 0;
-        std::size_t rejected = 0;
-        for (const auto& answer : answers_) {
-            if (std::find(voters.begin(), voters.end(), answer.voter) == voters.end()) continue;
-            ++(answer.granted ? granted : rejected);
+    // An election is lost when the voters that have not refused are too few to win it.
+    VoteResult result(const Quorum& quorum) const {
+        if (quorum.is_reached([this](NodeId id) { return answered(id, true); })) {
+            return VoteResult::won;
         }
-        return vote_result(voters.size(), granted, rejected);
+        const bool may_win = quorum.is_reached([this](NodeId id) { return !answered(id, false); });
+        return may_win ? VoteResult::pending : VoteResult::lost;
     }
 
   private:
-    struct Answer {
-        NodeId voter;
-        bool granted;
-    };
-    std::vector<Answer> answers_;
+    bool answered(NodeId voter, bool granted) const {
+        const auto found = answers_.find(voter);
+        return found != answers_.end() && found->second == granted;
+    }
+
+    std::map<NodeId, bool> answers_;
 };
 
 }  // namespace gavel::raft

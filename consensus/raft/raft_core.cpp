@@ -26,7 +26,7 @@ RaftCore::RaftCore(const Config& config, Restored restored, std::uint64_t seed)
             memberships_.emplace_back(index, Membership::decode(entry.payload.view()));
         }
     }
-    voters_ = membership().voters();
+    membership_changed();
     // The disk of the only voter is a majority.
     if (voters_ == std::vector{config.id}) commit_ = log_.last_index();
     reset_election_timer();

@@ -110,6 +110,8 @@ class ReadQueue {
         ++round_;
     }
     std::uint64_t round() const { return round_; }
+    // A number that no heartbeat has carried yet. Its answers also confirm the open round.
+    std::uint64_t next_round() { return ++round_; }
     Index index() const { return index_; }
     // Returns the reads of the round, which a majority has confirmed.
     std::vector<WaitingRead> end_round() { return std::exchange(in_round_, {}); }
@@ -130,6 +132,14 @@ class ReadQueue {
     Index index_ = 0;
 };
 
+// A round of heartbeats by which a leader finds out which nodes are running now. Its record of
+// earlier answers cannot tell, because a node may have died since the last heartbeat.
+struct RollCall {
+    Term term = 0;  // 0: the roll has not been called yet
+    std::uint64_t round = 0;
+    std::uint64_t last_tick = 0;  // after it, the answers are out of date
+};
+
 // A guarantee of Raft is broken: by a bug, by a node that sends wrong data, or by a disk with an
 // older copy of its data. The process must end; what() says what the operator can do.
 class InvariantBroken : public std::logic_error {
@@ -144,7 +154,7 @@ enum class ProposeError : std::uint8_t {
     transferring,    // another node is about to lead; try again soon
     overloaded,      // too many entries wait to be committed; try again later
     too_large,       // the entry is above its limit
-    not_ready,       // no entry of the leader's own term is committed yet; try again soon
+    not_ready,       // the leader waits for its first commit, or for a roll call; try again soon
     change_pending,  // another membership change is not committed yet
     invalid,         // not possible with the current membership: see `why`
     unsafe,          // writes would stop, for a time or forever: see `why`
@@ -185,9 +195,15 @@ class RaftCore {
     // Appends a command to the log, if this node leads (paper 5.3).
     Proposed propose(std::string command);
     // Appends a membership change (thesis 4.1): one at a time, and only after an entry of the
-    // leader's own term is committed (Ongaro's correction of 2015). Refused when no majority of the
-    // new voters answers, because nothing could be committed afterwards.
-    Proposed change_membership(const MembershipChange& change);
+    // leader's own term is committed (Ongaro's correction of 2015). If the entry is a joint
+    // membership, the core appends the second entry by itself.
+    //
+    // The voters change only after the promoted nodes and a quorum of the new membership have
+    // answered a roll call. So start each change with an empty `roll_call`, and repeat the call
+    // with the same one while the refusal is not_ready.
+    Proposed change_membership(const MembershipChange& change, RollCall& roll_call);
+    // At the leader: sends a heartbeat to every node; see has_answered().
+    RollCall call_roll();
     // Makes another node the leader (thesis 3.10), once that has the whole log. Proposals are
     // refused until then, or until the transfer is given up.
     Proposed transfer_leadership(NodeId target);
@@ -246,12 +262,10 @@ class RaftCore {
     bool committed_own_term() const;
     // At the leader: the node answers and lacks few entries (thesis 4.2.1).
     bool has_caught_up(NodeId id) const;
-    // Ticks since the start.
-    std::uint64_t ticks() const { return ticks_; }
-    // From this tick on, a node that is down now counts as not answering.
-    std::uint64_t failures_known_at_tick() const {
-        return ticks_ + config_.heartbeat_ticks + config_.election_ticks_min;
-    }
+    // This node leads, and began the roll call at most the shortest election timeout ago.
+    bool is_open(const RollCall& roll_call) const;
+    // The node has answered a message that was sent after the roll call began.
+    bool has_answered(NodeId id, const RollCall& roll_call) const;
     // The other nodes, at a leader; empty elsewhere.
     std::vector<PeerStatus> peers() const;
     bool has_peers() const { return !peers_.empty(); }
@@ -306,6 +320,7 @@ class RaftCore {
     void commit_to(Index index);
     void flush_all();
     bool needs_snapshot(const Progress& progress) const;
+    Index match_of(NodeId id) const;
     bool is_needed(NodeId id, const Progress& progress) const;
     bool lacks_entries(const Progress& progress) const;
     bool append_is_due(NodeId id, const Progress& progress) const;
@@ -325,6 +340,7 @@ class RaftCore {
     // reads.cpp
     ProposeError add_read(const WaitingRead& read);
     void maybe_begin_round();
+    bool has_confirmed(NodeId id, std::uint64_t round) const;
     void maybe_end_round();
     void answer_read(const WaitingRead& read, Index index);
     void handle_read_index_request(const Message& message);
@@ -332,11 +348,14 @@ class RaftCore {
     void fail_reads();
 
     // membership.cpp
+    Proposed check_roll_call(const MembershipChange& change, const Membership& changed,
+                             RollCall& roll_call);
+    void leave_joint_if_committed();
+    void append_membership(Membership membership);
     void add_membership(Index index, Membership membership);
     void drop_memberships_from(Index index);
     void membership_changed();
     bool answers(NodeId id) const;
-    std::string why_no_majority_answers(const Membership& changed) const;
     bool change_is_pending() const { return memberships_.back().first > commit_; }
     void step_down_if_removed();
 
@@ -352,7 +371,8 @@ class RaftCore {
     // The membership at the log's base and all later ones, with their indexes. The last one is
     // valid, committed or not (thesis 4.1).
     std::vector<std::pair<Index, Membership>> memberships_;
-    std::vector<NodeId> voters_;
+    std::vector<NodeId> voters_;  // of the last membership
+    Quorum quorum_;               // likewise
 
     // Volatile state.
     Role role_ = Role::follower;

@@ -14,15 +14,30 @@ std::string text(const LogPosition& position) {
     return std::to_string(position.index) + " of term " + std::to_string(position.term);
 }
 
+// "" if `counts` holds for a majority of each group of voters, and else such as "1 of 3". It does
+// not use Quorum::is_reached(), which is among the things to be checked.
+std::string minority_in(const Membership& membership, const std::function<bool(NodeId)>& counts) {
+    const Quorum quorum = membership.quorum();
+    for (const auto& voters : quorum.groups()) {
+        const auto count = static_cast<std::size_t>(std::ranges::count_if(voters, counts));
+        if (2 * count <= voters.size()) {
+            return std::to_string(count) + " of " + std::to_string(voters.size());
+        }
+    }
+    return {};
+}
+
 }  // namespace
 
 void RaftInvariants::check(const RaftCore& node) {
     auto& known = known_[node.id()];
     // A leader that is removed commits that and steps down in one step.
     const bool led = known.role == Role::leader || node.role() == Role::leader;
+    // A leader that commits a joint membership appends the next one in the same step.
+    const Membership& before = node.membership_at(known.terms.size() - 1);
     check_term_and_role(node, known);
     check_log(node, known);
-    check_commit(node, known, led);
+    check_commit(node, known, led, before);
 }
 
 void RaftInvariants::restarted(const RaftCore& node) {
@@ -30,10 +45,12 @@ void RaftInvariants::restarted(const RaftCore& node) {
     // Entries that were only in memory may be lost.
     known = Known{};
     known.term = node.term();
-    known.commit = node.commit_index();
+    known.commit = on_disk_ ? node.log().base().index : node.commit_index();
     // With one node, the entries before its snapshot are unknown.
     if (!on_disk_ && committed_.size() <= known.commit) committed_.resize(known.commit + 1);
     check_log(node, known);
+    // The only voter commits the entries on its disk when it starts.
+    check_commit(node, known, true, node.membership());
 }
 
 void RaftInvariants::check_term_and_role(const RaftCore& node, Known& known) {
@@ -42,6 +59,7 @@ void RaftInvariants::check_term_and_role(const RaftCore& node, Known& known) {
         node.role() == Role::leader && (known.role != Role::leader || known.term != node.term());
     known.term = node.term();
     known.role = node.role();
+    if (on_disk_ && node.vote() != no_node) votes_[{node.term(), node.vote()}].insert(node.id());
     if (!new_leader) return;
     const auto [leader, first] = leaders_.emplace(node.term(), node.id());
     if (!first && leader->second != node.id()) {
@@ -50,6 +68,16 @@ void RaftInvariants::check_term_and_role(const RaftCore& node, Known& known) {
                    std::to_string(leader->second));
     }
     check_leader_is_complete(node);
+    if (on_disk_) check_leader_has_votes(node);
+}
+
+void RaftInvariants::check_leader_has_votes(const RaftCore& node) {
+    const auto& votes = votes_[{node.term(), node.id()}];
+    const auto minority =
+        minority_in(node.membership(), [&votes](NodeId voter) { return votes.contains(voter); });
+    if (minority.empty()) return;
+    broken("a majority elects a leader", node.id(),
+           "leads in term " + std::to_string(node.term()) + " with " + minority + " votes");
 }
 
 void RaftInvariants::check_leader_is_complete(const RaftCore& node) {
@@ -104,7 +132,8 @@ void RaftInvariants::check_entry(const RaftCore& node, Index index) {
     seen_[index].push_back({entry.term, term_before, entry});
 }
 
-void RaftInvariants::check_commit(const RaftCore& node, Known& known, bool led) {
+void RaftInvariants::check_commit(const RaftCore& node, Known& known, bool led,
+                                  const Membership& membership) {
     const auto commit = node.commit_index();
     if (commit == known.commit) return;
     if (commit < known.commit)
@@ -125,13 +154,12 @@ void RaftInvariants::check_commit(const RaftCore& node, Known& known, bool led) 
         }
         committed_.push_back({term.value_or(0), node.term()});
         if (index < commit || !on_disk_) continue;
-        std::size_t on_disks = 0;
-        const auto voters = node.membership().voters();
-        for (const auto voter : voters) on_disks += on_disk_(voter, {index, *term}) ? 1 : 0;
-        if (on_disks < majority_of(voters.size())) {
+        const LogPosition entry{index, *term};
+        const auto minority =
+            minority_in(membership, [&](NodeId voter) { return on_disk_(voter, entry); });
+        if (!minority.empty()) {
             broken("committed is durable on a majority", node.id(),
-                   "commits " + text({index, *term}) + ", which is on " + std::to_string(on_disks) +
-                       " of " + std::to_string(voters.size()) + " disks");
+                   "commits " + text(entry) + ", which is on " + minority + " disks");
         }
     }
     known.commit = commit;

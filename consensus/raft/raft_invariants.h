@@ -3,6 +3,8 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include "consensus/raft/raft_core.h"
@@ -19,7 +21,8 @@ namespace gavel::raft {
 //   Leader Completeness    a leader has every entry that earlier terms committed
 //   State Machine Safety   one committed entry for each index; equal states at equal indexes
 //   also: terms and commit indexes never decrease; a leader commits an entry first; a committed
-//   entry is on the disks of a majority
+//   entry is on the disks of a majority; a leader has the votes of a majority. In a joint
+//   membership, the last two hold for the old and for the new voters (paper 6).
 //
 // Used by one thread at a time.
 class RaftInvariants {
@@ -60,15 +63,18 @@ class RaftInvariants {
     void check_term_and_role(const RaftCore& node, Known& known);
     void check_log(const RaftCore& node, Known& known);
     void check_entry(const RaftCore& node, Index index);
-    void check_commit(const RaftCore& node, Known& known, bool led);
+    // `membership`: the one by which the node has decided.
+    void check_commit(const RaftCore& node, Known& known, bool led, const Membership& membership);
+    void check_leader_has_votes(const RaftCore& node);
     void check_leader_is_complete(const RaftCore& node);
 
     OnDisk on_disk_;  // empty when only one node is checked
     std::map<NodeId, Known> known_;
     std::map<Term, NodeId> leaders_;
-    std::vector<std::vector<Seen>> seen_;      // by index
-    std::vector<Committed> committed_{1};      // by index
-    std::vector<std::uint64_t> state_hashes_;  // by index; 0 while unknown
+    std::map<std::pair<Term, NodeId>, std::set<NodeId>> votes_;  // by term and candidate
+    std::vector<std::vector<Seen>> seen_;                        // by index
+    std::vector<Committed> committed_{1};                        // by index
+    std::vector<std::uint64_t> state_hashes_;                    // by index; 0 while unknown
 };
 
 }  // namespace gavel::raft

@@ -38,13 +38,15 @@ void RaftCore::maybe_begin_round() {
     maybe_end_round();
 }
 
+bool RaftCore::has_confirmed(NodeId id, std::uint64_t round) const {
+    const auto* progress = peer(id);
+    return id == config_.id || (progress != nullptr && progress->confirmed_round() >= round);
+}
+
 void RaftCore::maybe_end_round() {
     if (!reads_.round_open()) return;
-    std::size_t confirmed = membership().is_voter(config_.id) ? 1 : 0;
-    for (const auto& [id, progress] : peers_) {
-        if (progress.confirmed_round() >= reads_.round() && membership().is_voter(id)) ++confirmed;
-    }
-    if (confirmed < majority_of(voters_.size())) return;
+    if (!quorum_.is_reached([this](NodeId id) { return has_confirmed(id, reads_.round()); }))
+        return;
     const auto index = reads_.index();
     for (const auto& read : reads_.end_round()) answer_read(read, index);
     maybe_begin_round();

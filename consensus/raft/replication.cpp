@@ -114,25 +114,23 @@ void RaftCore::handle_append_response(const Message& message) {
     if (is_leader()) maybe_finish_transfer();
 }
 
+// The last entry that a member has on its disk. The leader counts its own entries only then,
+// although it sends them to the followers earlier (thesis 10.2.1).
+Index RaftCore::match_of(NodeId id) const {
+    if (id != config_.id) return peer(id)->match();
+    return log_.durable_index();
+}
+
 // Figure 2, last rule for leaders: commits an entry that a majority has and that is of the leader's
 // own term. All earlier entries are committed with it (paper 5.4.2, figure 8).
 void RaftCore::maybe_commit() {
-    std::vector<Index> matches;
-    matches.reserve(voters_.size());
-    for (const auto voter : voters_) {
-        if (voter == config_.id) {
-            // The leader counts its own entries once its disk has them, although it sends them to
-            // the followers earlier (thesis 10.2.1).
-            matches.push_back(log_.durable_index());
-        } else if (const auto* progress = peer(voter)) {
-            matches.push_back(progress->match());
-        }
-    }
-    const auto index = majority_index(matches);
+    const auto on_disk = [this](NodeId id) { return match_of(id); };
+    const auto index = quorum_.reached_index(on_disk);
     if (index <= commit_) return;
     if (log_.term_at(index) != hard_state_.term) return;
     commit_to(index);
     maybe_begin_round();
+    leave_joint_if_committed();
     step_down_if_removed();
 }
 
@@ -168,11 +166,9 @@ bool RaftCore::is_needed(NodeId id, const Progress& progress) const {
     const auto rank = [](NodeId of, const Progress& its) {
         return std::tuple(its.match(), its.next(), ~of);
     };
-    std::size_t further = membership().is_voter(config_.id) ? 1 : 0;
-    for (const auto& [other, its] : peers_) {
-        if (membership().is_voter(other) && rank(other, its) > rank(id, progress)) ++further;
-    }
-    return further < majority_of(voters_.size());
+    return !quorum_.is_reached([&](NodeId other) {
+        return other == config_.id || rank(other, *peer(other)) > rank(id, progress);
+    });
 }
 
 bool RaftCore::lacks_entries(const Progress& progress) const {

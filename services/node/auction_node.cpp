@@ -88,6 +88,9 @@ AuctionNode::AuctionNode(Host& host, const Options& options)
         settings.version = own_version;
         settings.oldest_version = auction::Command::oldest_rules_in_cluster;
         settings.older_refusal = older_release_refusal;
+        settings.may_promote_jointly = [this](raft::NodeId learner) {
+            return agreement_->may_promote_jointly(learner);
+        };
         auto node = std::make_unique<raft::RaftNode>(host, settings, make_reader);
         node_handler_ = std::make_unique<raft::RaftHandler>(host.loop(), *node, name_of_command);
         node_handler_->router().decorate("DELETE", "/raft/members/<id>",

@@ -28,12 +28,9 @@ void add_served(nlohmann::json& message, const auction::ServedTimes& served) {
     message["gateway_served_us"] = served.gateway_us;
 }
 
-// Release 0.7 sends no such times. If it leads, it serves at `leaders_time_us`.
-void learn_served(const nlohmann::json& other_node, std::int64_t leaders_time_us,
-                  auction::OutageWatch& outages) {
-    const bool had_gateway = outages.served().gateway_us != 0;
-    outages.learn({other_node.value("served_us", leaders_time_us),
-                   other_node.value("gateway_served_us", had_gateway ? leaders_time_us : 0)});
+void learn_served(const nlohmann::json& other_node, auction::OutageWatch& outages) {
+    outages.learn({other_node.value("served_us", std::int64_t{0}),
+                   other_node.value("gateway_served_us", std::int64_t{0})});
 }
 
 }  // namespace
@@ -132,7 +129,7 @@ void ClusterAgreement::read_clock(LogNode::Id node, std::int64_t sent_us,
     if (!house_.clock().is_running() && answer.contains("log_time_us")) {
         follow_time_of(answer, house_.clock());
     }
-    learn_served(answer, 0, house_.outages());
+    learn_served(answer, house_.outages());
     rules_.note_agreed(answer.value("agreed_rules_version", std::uint8_t{0}));
     if (node_.leads()) rules_.note_answer(node, format);
     compare_rules();
@@ -186,6 +183,13 @@ void ClusterAgreement::compare_rules() {
     house_.set_common_rules(common);
 }
 
+// A node that has not answered counts as upgraded once all earlier members were. That is not enough
+// for a new voter: if it could not read its own promotion, the cluster might lose its majority.
+bool ClusterAgreement::may_promote_jointly(LogNode::Id learner) const {
+    constexpr auto needed = auction::Command::rules_of_0_9;
+    return house_.rules_version() >= needed && rules_.answer_of(learner) >= needed;
+}
+
 bool ClusterAgreement::waits_for_time() const {
     const bool must_ask =
         !house_.clock().is_running() || began_with_older_log_.value_or(may_have_older_log());
@@ -202,7 +206,7 @@ Response ClusterAgreement::clock(const JSONRequest& request) {
     LogClock& time = house_.clock();
     if (!node_.leads() && !request.object().value("log_time_is_guess", false)) {
         follow_time_of(request.object(), time);
-        learn_served(request.object(), time.now_us(), house_.outages());
+        learn_served(request.object(), house_.outages());
     }
     rules_.note_agreed(request.object().value("agreed_rules_version", std::uint8_t{0}));
     compare_rules();

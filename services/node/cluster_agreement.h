@@ -58,6 +58,8 @@ class ClusterAgreement : public JSONRequestHandler {
     bool waits_for_time() const;
     // This node has just begun to lead, and the others may know the time or allow a newer format.
     bool waits_for_others() const;
+    // See raft::NodeSettings::may_promote_jointly.
+    bool may_promote_jointly(LogNode::Id learner) const;
 
   private:
     // The messages of one exchange(). Each answer takes effect when it arrives.

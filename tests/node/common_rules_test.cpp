@@ -120,6 +120,30 @@ TEST_CASE("a write waits until a new leader has asked the nodes for their rules"
     CHECK(has_new_rules(tier, tier.leader()));
 }
 
+TEST_CASE("two learners become voters only after each has named the format of joint consensus") {
+    Tier tier(1);
+    tier.leader();
+    const auto voters = [&tier] {
+        const json answer = parse_json(tier.send(1, "GET", "/raft/members")->body());
+        return std::ranges::count_if(answer["members"],
+                                     [](const json& member) { return member["role"] == "voter"; });
+    };
+    tier.intercept = lose_clocks;
+    for (const raft::NodeId id : {2U, 3U}) {
+        tier.start(id);
+        tier.leader();
+    }
+    tier.run_for_ms(3'000);
+    CHECK(voters() == 1);
+
+    answer_clock_of_node_3(tier, Command::rules_of_0_9 - 1);
+    tier.run_for_ms(3'000);
+    CHECK(voters() == 1);
+
+    tier.intercept = nullptr;
+    tier.run_until([&] { return voters() == 3; });
+}
+
 TEST_CASE("no cluster is begun with a node that is too old") {
     Tier tier(3);
     tier.stop(3);

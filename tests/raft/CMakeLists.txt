@@ -1,6 +1,6 @@
 gavel_unit_test(raft_test
-  SOURCES cluster.cpp codec_test.cpp paper_test.cpp progress_test.cpp quorum_test.cpp transcript_test.cpp
-          suspicion_test.cpp ../simulation/describe.cpp
+  SOURCES cluster.cpp codec_test.cpp joint_consensus_test.cpp paper_test.cpp progress_test.cpp
+          quorum_test.cpp transcript_test.cpp suspicion_test.cpp ../simulation/describe.cpp
   LINKS gavel_raft)
 target_compile_definitions(raft_test PRIVATE RAFT_TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata")
 

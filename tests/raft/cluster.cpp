@@ -103,6 +103,15 @@ Proposed Cluster::propose(NodeId id, const std::string& command) {
     return nodes_.at(id).core->propose(command);
 }
 
+Proposed Cluster::change(NodeId id, const MembershipChange& wanted) {
+    auto& core = *nodes_.at(id).core;
+    RollCall roll_call;
+    auto proposed = core.change_membership(wanted, roll_call);
+    if (!core.is_open(roll_call)) return proposed;
+    settle();
+    return core.change_membership(wanted, roll_call);
+}
+
 void Cluster::compact(NodeId id, std::uint64_t keep_entries) {
     auto& node = nodes_.at(id);
     auto& core = *node.core;

@@ -44,6 +44,8 @@ class Cluster {
     void restart(NodeId id);
     void add_empty(NodeId id);
     Proposed propose(NodeId id, const std::string& command);
+    // Proposes the change. If it needs a roll call, delivers the messages of that first.
+    Proposed change(NodeId id, const MembershipChange& wanted);
     // Makes a snapshot of the applied state of node `id`.
     void compact(NodeId id, std::uint64_t keep_entries = 0);
     std::vector<std::string> commands_applied(NodeId id) const;

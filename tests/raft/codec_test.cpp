@@ -129,5 +129,29 @@ TEST_CASE("a membership is decoded as it was encoded, and invalid bytes are refu
     CHECK_THROWS_AS(Membership::decode(twice.bytes()), MalformedBytes);
 }
 
+TEST_CASE("a membership that is not joint has the bytes that earlier releases read") {
+    using namespace std::string_literals;
+    const auto members = Membership::of({{1, true, "a"}, {2, false, ""}});
+    CHECK(members.encode() ==
+          "\2\0\0\0\0\0\0\0\2\0\0\0"
+          "\1\0\0\0\0\0\0\0\1\1\0\0\0a"
+          "\2\0\0\0\0\0\0\0\0\0\0\0\0"s);
+}
+
+TEST_CASE("a joint membership is decoded as it was encoded, and needs old and new voters") {
+    using namespace std::string_literals;
+    const auto before = Membership::of({{1, true, "a"}, {2, true, "b"}, {3, false, "c"}});
+    const auto joint = before.after({MembershipChange::Kind::remove, 1, "", {3}}).value();
+    REQUIRE(joint.is_joint());
+    CHECK(Membership::decode(joint.encode()) == joint);
+
+    const std::string two = Membership::of_voters({1, 2}).encode();
+    CHECK(Membership::decode(two + "\2\1").quorum().groups() ==
+          std::vector<Quorum::Voters>{{1}, {2}});
+    for (const auto& parts : {"\0\0"s, "\1\1"s, "\2\2"s, "\0\3"s, "\1"s, "\0\1\0"s}) {
+        CHECK_THROWS_AS(Membership::decode(two + parts), MalformedBytes);
+    }
+}
+
 }  // namespace
 }  // namespace gavel::raft

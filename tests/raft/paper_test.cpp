@@ -589,18 +589,20 @@ TEST_CASE("a learner gets the log without a vote, and is promoted after it has c
     Cluster cluster(3, config);
     cluster.elect(1);
     using Kind = MembershipChange::Kind;
-    CHECK(cluster[1].change_membership({Kind::add_learner, 4, "d"}).refusal == ProposeError::none);
-    CHECK(cluster[1].change_membership({Kind::promote, 4, ""}).refusal ==
+    CHECK(cluster.change(1, {Kind::add_learner, 4, "d"}).refusal == ProposeError::none);
+    CHECK(cluster.change(1, {.kind = Kind::promote, .promoted = {4}}).refusal ==
           ProposeError::change_pending);
     cluster.settle();
-    CHECK(cluster[1].change_membership({Kind::promote, 4, ""}).refusal == ProposeError::unsafe);
+    CHECK(cluster.change(1, {.kind = Kind::promote, .promoted = {4}}).refusal ==
+          ProposeError::unsafe);
     cluster.add_empty(4);
     cluster.tick(1, 10);
     cluster.settle();
     CHECK(cluster[4].log().last() == cluster[1].log().last());
     cluster.tick(4, 100);
     CHECK(cluster[4].role() == Role::follower);
-    CHECK(cluster[1].change_membership({Kind::promote, 4, ""}).refusal == ProposeError::none);
+    CHECK(cluster.change(1, {.kind = Kind::promote, .promoted = {4}}).refusal ==
+          ProposeError::none);
     cluster.settle();
     CHECK(cluster[4].membership().is_voter(4));
 }
@@ -612,15 +614,14 @@ TEST_CASE("the membership changes only after an entry of the leader's term is co
     };
     cluster.elect(1);
     REQUIRE(cluster[1].role() == Role::leader);
-    const auto answer = cluster[1].change_membership({MembershipChange::Kind::add_learner, 4, ""});
+    const auto answer = cluster.change(1, {MembershipChange::Kind::add_learner, 4, ""});
     CHECK(answer.refusal == ProposeError::not_ready);
 }
 
 TEST_CASE("a removed leader leads until its removal is committed (4.2.2)") {
     Cluster cluster(3);
     cluster.elect(1);
-    CHECK(cluster[1].change_membership({MembershipChange::Kind::remove, 1, ""}).refusal ==
-          ProposeError::none);
+    CHECK(cluster.change(1, {MembershipChange::Kind::remove, 1, ""}).refusal == ProposeError::none);
     CHECK(cluster[1].role() == Role::leader);
     cluster.settle();
     CHECK(cluster[1].role() == Role::follower);
@@ -631,18 +632,17 @@ TEST_CASE("a removed leader leads until its removal is committed (4.2.2)") {
 
 TEST_CASE("an id is never used again, and invalid changes are refused") {
     using Kind = MembershipChange::Kind;
-    std::string why;
     const auto three = Membership::of_voters({1, 2, 3});
-    const auto two = three.after({Kind::remove, 3, ""}, why);
+    const auto two = three.after({Kind::remove, 3, ""});
     REQUIRE(two);
-    CHECK_FALSE(two->after({Kind::add_learner, 3, ""}, why));
-    CHECK(two->after({Kind::add_learner, 4, ""}, why));
-    CHECK_FALSE(three.after({Kind::add_learner, 2, ""}, why));
-    CHECK(three.after({Kind::add_learner, no_node, ""}, why)->find(4) != nullptr);
-    CHECK_FALSE(three.after({Kind::promote, 2, ""}, why));
-    CHECK_FALSE(three.after({Kind::promote, 9, ""}, why));
-    CHECK_FALSE(three.after({Kind::remove, 9, ""}, why));
-    CHECK_FALSE(Membership::of_voters({1}).after({Kind::remove, 1, ""}, why));
+    CHECK_FALSE(two->after({Kind::add_learner, 3, ""}));
+    CHECK(two->after({Kind::add_learner, 4, ""}));
+    CHECK_FALSE(three.after({Kind::add_learner, 2, ""}));
+    CHECK(three.after({Kind::add_learner, no_node, ""})->find(4) != nullptr);
+    CHECK_FALSE(three.after({.kind = Kind::promote, .promoted = {2}}));
+    CHECK_FALSE(three.after({.kind = Kind::promote, .promoted = {9}}));
+    CHECK_FALSE(three.after({Kind::remove, 9, ""}));
+    CHECK_FALSE(Membership::of_voters({1}).after({Kind::remove, 1, ""}));
 }
 
 TEST_CASE("leadership is transferred to a node with the whole log (3.10)") {

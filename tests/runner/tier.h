@@ -36,10 +36,16 @@ class Tier {
         for (raft::NodeId id = 1; id <= nodes; ++id) start(id);
     }
 
+    // A node that is not one of the first `nodes` joins through node 1.
     void start(raft::NodeId id) {
         AuctionNode::Options options;
-        options.node.id = id;
-        options.node.peers = peers_;
+        if (peers_.contains(id)) {
+            options.node.id = id;
+            options.node.peers = peers_;
+        } else {
+            options.node.join_url = url(1);
+            options.node.advertised_url = url(id);
+        }
         const std::string folder = directory_.file("node-" + std::to_string(id));
         options.node.log_path = folder + "/auction.db";
         options.node.snapshot_interval_entries = snapshot_interval_entries_;

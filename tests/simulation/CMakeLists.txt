@@ -14,8 +14,8 @@ endfunction()
 
 # The Raft core over simulated disks, network and time.
 gavel_program(simulate NORMAL
-  SOURCES describe.cpp faults.cpp profile.cpp seed_runner.cpp sim_storage.cpp simulate.cpp
-          simulation.cpp state_machine.cpp
+  SOURCES describe.cpp faults.cpp membership_changes.cpp profile.cpp seed_runner.cpp sim_storage.cpp
+          simulate.cpp simulation.cpp state_machine.cpp
   LINKS gavel_raft)
 
 add_dependencies(basic_programs simulate)

@@ -169,44 +169,6 @@ void Simulation::inject_fault() {
     schedule(length_us, EventKind::heal, 0);
 }
 
-// Adds, promotes or removes a node, at any node that considers itself the leader.
-void Simulation::change_membership() {
-    std::vector<Node*> leaders;
-    for (const auto& node : nodes_) {
-        if (node->core != nullptr && !node->paused && node->core->role() == raft::Role::leader) {
-            leaders.push_back(node.get());
-        }
-    }
-    if (leaders.empty()) return;
-    auto& node = *leaders[random_.between(0, leaders.size() - 1)];
-    const auto& members = node.core->membership().members();
-    const auto voters = node.core->membership().voters().size();
-
-    raft::MembershipChange change;
-    const auto& member = members[random_.between(0, members.size() - 1)];
-    using Kind = raft::MembershipChange::Kind;
-    if (!member.is_voter && random_.chance(80)) {
-        change = {Kind::promote, member.id, ""};
-    } else if (random_.chance(voters > 4 ? 70 : 35) && (voters > 2 || !member.is_voter)) {
-        change = {Kind::remove, member.id, ""};
-    } else {
-        if (nodes_.size() + 1 >= max_nodes || members.size() > 7) return;
-        change = {Kind::add_learner, nodes_.size() + 1, ""};
-    }
-    const auto proposed = node.core->change_membership(change);
-    if (proposed.refusal != raft::ProposeError::none) return;
-    ++statistics_.changes;
-    trace([&] {
-        constexpr const char* verbs[] = {"adds", "promotes", "removes"};
-        return "node " + std::to_string(node.id) + " " + verbs[static_cast<int>(change.kind)] +
-               " node " + std::to_string(change.id) + " with entry " +
-               std::to_string(proposed.index);
-    });
-    if (change.kind == Kind::add_learner) start(add_node(change.id, {}));
-    check(node);
-    pump(node);
-}
-
 void Simulation::heal_everything() {
     trace([] { return std::string("ALL HEALS"); });
     healing_ = true;
@@ -228,6 +190,7 @@ void Simulation::heal_everything() {
 bool Simulation::recovered() {
     auto* leads = leader();
     if (leads == nullptr || !leads->core->committed_own_term()) return false;
+    if (leads->core->membership().is_joint()) return false;
     for (const bool progressed : progressed_) {
         if (!progressed) return false;
     }
@@ -245,8 +208,6 @@ bool Simulation::recovered() {
 // Every client must finish a new command while the fault lasts. The other voters are a majority,
 // and reach each other. REQUIRES: recovered()
 void Simulation::survive_one_way_fault() {
-    constexpr std::uint64_t step_us = 250'000;
-    constexpr int max_steps = 240;
     // A membership change or the end of an earlier fault may still be under way.
     run_until(now_us_ + 2 * profile_.fault_length_us);
     const Node* const leads = leader();
@@ -261,16 +222,17 @@ void Simulation::survive_one_way_fault() {
     const std::string fault =
         "node " + std::to_string(victim) + (in ? " cannot receive" : " cannot send");
     trace([&] { return "FAULT " + fault; });
+    await_commands("none while " + fault);
+}
+
+void Simulation::await_commands(const std::string& failure) {
     // The command that a client is waiting for may have been committed already.
     const auto before = acknowledged_;
     const auto has_progressed = [&] {
         return std::equal(before.begin(), before.end(), acknowledged_.begin(),
                           [](auto earlier, auto now) { return now >= earlier + 2; });
     };
-    for (int step = 0; !has_progressed(); ++step) {
-        if (step == max_steps) throw raft::InvariantBroken("Progress: none while " + fault);
-        run_until(now_us_ + step_us);
-    }
+    await(has_progressed, failure);
 }
 
 // Checks that no acknowledged command is missing.

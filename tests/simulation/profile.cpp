@@ -4,7 +4,7 @@
 
 namespace gavel::simulation {
 
-Profile::Profile(raft::Random& random) {
+Profile::Profile(raft::Random& random, bool grows) {
     const auto pick = [&random](auto... values) {
         const std::uint64_t all[] = {static_cast<std::uint64_t>(values)...};
         return all[random.between(0, sizeof...(values) - 1)];
@@ -72,6 +72,11 @@ Profile::Profile(raft::Random& random) {
         fault_us = 100'000;
         fault_length_us = 300'000;
         think_us = 10'000;
+    }
+    if (grows) {
+        learners = random.between(2, nodes - 1);
+        weight(Fault::membership_change) = 20;
+        fault_us = pick(50'000, 100'000);
     }
 }
 

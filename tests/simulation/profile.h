@@ -33,9 +33,11 @@ enum class Fault : std::uint8_t {
 // frequency of each fault. Many seeds leave out whole kinds of faults, because some bugs need a
 // fault without others (swarm testing; Groce et al. 2012).
 struct Profile {
-    explicit Profile(raft::Random& random);
+    // If the cluster `grows`, it begins with learners, and its membership changes often.
+    Profile(raft::Random& random, bool grows);
 
     std::size_t nodes;
+    std::size_t learners = 0;  // among them
     raft::Config config;
     std::uint64_t tick_us;
     std::uint64_t apply_us;     // time to apply a batch

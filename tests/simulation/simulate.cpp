@@ -17,12 +17,12 @@ void print(const Statistics& statistics) {
     std::printf(
         "events %llu\nsimulated_hours %.3f\nmessages %llu\nlost %llu\nduplicated %llu\n"
         "corrupted %llu\nelections_won %llu\nwrites %llu\nretries %llu\nreads %llu\n"
-        "snapshots %llu\ninstalls %llu\nmembership_changes %llu\n",
+        "snapshots %llu\ninstalls %llu\nmembership_changes %llu\njoint_changes %llu\n",
         count(statistics.events), static_cast<double>(statistics.simulated_us) / 3.6e9,
         count(statistics.messages), count(statistics.lost), count(statistics.duplicated),
         count(statistics.corrupted), count(statistics.elections_won), count(statistics.writes),
         count(statistics.retries), count(statistics.reads), count(statistics.snapshots),
-        count(statistics.installs), count(statistics.changes));
+        count(statistics.installs), count(statistics.changes), count(statistics.joint_changes));
     for (const auto& [kind, times] : statistics.faults) {
         std::printf("fault %s: %llu\n", kind.c_str(), count(times));
     }

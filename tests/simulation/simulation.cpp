@@ -40,13 +40,14 @@ void Statistics::add(const Statistics& other) {
     snapshots += other.snapshots;
     installs += other.installs;
     changes += other.changes;
+    joint_changes += other.joint_changes;
     for (const auto& [kind, count] : other.faults) faults[kind] += count;
 }
 
 Simulation::Simulation(std::uint64_t seed, bool trace)
     : trace_(trace),
       random_(seed * 0x9e3779b97f4a7c15U + 1),
-      profile_(random_),
+      profile_(random_, seed % 4 == 3),
       loss_percent_(profile_.loss_percent),
       clients_(profile_.clients),
       effects_(profile_.clients),
@@ -56,10 +57,12 @@ Simulation::Simulation(std::uint64_t seed, bool trace)
         std::make_unique<raft::RaftInvariants>([this](NodeId node, const raft::LogPosition& entry) {
             return nodes_[node - 1]->storage->on_disk(entry);
         });
-    std::vector<NodeId> ids;
-    for (NodeId id = 1; id <= profile_.nodes; ++id) ids.push_back(id);
-    const auto initial = raft::Membership::of_voters(ids);
-    for (const auto id : ids) start(add_node(id, initial));
+    std::vector<raft::Member> members;
+    for (NodeId id = 1; id <= profile_.nodes; ++id) {
+        members.push_back({id, id + profile_.learners <= profile_.nodes, ""});
+    }
+    const auto initial = raft::Membership::of(members);
+    for (const auto& member : members) start(add_node(member.id, initial));
     for (std::uint32_t client = 0; client < clients_.size(); ++client) {
         schedule(random_.between(0, profile_.think_us), EventKind::client_begin, client);
     }
@@ -75,14 +78,10 @@ std::optional<std::string> Simulation::run() {
     try {
         run_until(profile_.duration_us);
         heal_everything();
-        const auto deadline_us = now_us_ + 60 * second_us;
-        while (!recovered()) {
-            if (now_us_ >= deadline_us)
-                fail("Progress: the cluster makes no progress after the end of all faults");
-            run_until(now_us_ + second_us / 4);
-        }
+        await([this] { return recovered(); }, "the cluster makes none after the end of all faults");
         verify_end();
         survive_one_way_fault();
+        if (profile_.learners > 0) survive_death_during_promotion();
     } catch (const std::exception& error) {
         statistics_.simulated_us = now_us_;
         trace([&] { return "FAILED: " + std::string(error.what()); });
@@ -113,6 +112,14 @@ void Simulation::run_until(std::uint64_t end_us) {
         handle(event);
     }
     now_us_ = end_us;
+}
+
+void Simulation::await(const std::function<bool()>& done, const std::string& failure) {
+    const auto deadline_us = now_us_ + 60 * second_us;
+    while (!done()) {
+        if (now_us_ >= deadline_us) fail("Progress: " + failure);
+        run_until(now_us_ + second_us / 4);
+    }
 }
 
 void Simulation::handle(const Event& event) {
@@ -241,6 +248,7 @@ void Simulation::handle_node(const Event& event, Node& node) {
     }
     if (node.core == nullptr) return;
     check(node);
+    propose_wanted_change(node);
     pump(node);
 }
 
@@ -296,6 +304,7 @@ void Simulation::crash(Node& node, const char* why, bool restarts_soon) {
     node.writes.clear();
     node.reads.clear();
     node.confirmed.clear();
+    node.wanted_change.reset();
     const auto in_us = healing_ || restarts_soon ? random_.between(500, 5'000)
                                                  : random_.between(1'000, profile_.fault_length_us);
     schedule(in_us, EventKind::restart, static_cast<std::uint32_t>(node.id), node.life);

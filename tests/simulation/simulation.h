@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -30,6 +31,7 @@ struct Statistics {
     std::uint64_t snapshots = 0;
     std::uint64_t installs = 0;
     std::uint64_t changes = 0;
+    std::uint64_t joint_changes = 0;
     std::map<std::string, std::uint64_t> faults;
 
     void add(const Statistics& other);
@@ -37,8 +39,9 @@ struct Statistics {
 
 // One seed: a cluster of production cores over simulated disks, network and time, with clients, an
 // operator and faults. In the first phase faults happen, and no guarantee may be broken. Then all
-// faults end, and the cluster must make progress. At last one node loses its messages in one
-// direction for good, and the cluster must make progress again. A seed always gives the same run.
+// faults end, and the cluster must make progress. It must do so again while one node loses its
+// messages in one direction, and in some seeds after a node has died while it became a voter. A
+// seed always gives the same run.
 class Simulation {
   public:
     Simulation(std::uint64_t seed, bool trace);
@@ -119,6 +122,8 @@ class Simulation {
         std::map<std::uint64_t, Request> reads;         // by context
         std::multimap<raft::Index, Request> confirmed;  // reads by the index to be applied first
         std::uint64_t contexts = 0;
+        std::optional<raft::MembershipChange> wanted_change;  // until the core accepts or refuses
+        raft::RollCall roll_call;
 
         explicit Node(std::size_t clients) : machine(clients) {}
     };
@@ -164,11 +169,23 @@ class Simulation {
     void suspect_falsely();
     void suspect(Node& node, raft::NodeId leader);
     void schedule_turn(Node& node);
-    void change_membership();
     void heal_everything();
     bool recovered();
     void verify_end();
     void survive_one_way_fault();
+    // Runs until `done` returns true. If that takes a minute, fails with "Progress: " and
+    // `failure`.
+    void await(const std::function<bool()>& done, const std::string& failure);
+    // Runs until every client has finished a new command.
+    void await_commands(const std::string& failure);
+
+    // membership changes
+    void change_membership();
+    void request_change(Node& node, raft::MembershipChange change);
+    void propose_wanted_change(Node& node);
+    void change_until_settled(
+        const std::function<std::optional<raft::MembershipChange>(const Node& leads)>& next);
+    void survive_death_during_promotion();
 
     template <typename Text>
     void trace(const Text& text) {

@@ -28,7 +28,7 @@ std::optional<std::string> refusal_in(const ServiceResult& result);
 
 // True if two greetings, or answers to greetings, come from different processes with the same disk
 // id, so that one of them runs on a copy of the other's data folder. They differ in "run_id", which
-// is random for each start. Nodes before release 0.8 have none.
+// is random for each start.
 bool is_other_process(const nlohmann::json& one, const nlohmann::json& other);
 // The start of the refusal of such a copy.
 inline constexpr const char* copy_refusal = "its data folder is a copy";

@@ -248,10 +248,16 @@ CommandLog::Appended RaftDriver::append(std::string record) {
     return {AppendError::none, proposed.index, proposed.term};
 }
 
-Proposed RaftDriver::change_membership(const MembershipChange& change) {
-    auto proposed = core_.change_membership(change);
+Proposed RaftDriver::change_membership(const MembershipChange& change, RollCall& roll_call) {
+    auto proposed = core_.change_membership(change, roll_call);
     pump_soon();
     return proposed;
+}
+
+RollCall RaftDriver::call_roll() {
+    const RollCall roll_call = core_.call_roll();
+    pump_soon();
+    return roll_call;
 }
 
 Proposed RaftDriver::transfer_leadership(NodeId target) {

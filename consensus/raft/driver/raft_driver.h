@@ -97,7 +97,8 @@ class RaftDriver : public CommandLog {
                       std::function<void(std::uint64_t first)> done) override;
 
     // ---- members --------------------------------------------------------------------------------
-    Proposed change_membership(const MembershipChange& change);
+    Proposed change_membership(const MembershipChange& change, RollCall& roll_call);
+    RollCall call_roll();
     Proposed transfer_leadership(NodeId target);
     // Transfers leadership to the follower with the most entries, if this node leads and a follower
     // answers. A leader calls it before it stops, or when it cannot write: so the cluster need not

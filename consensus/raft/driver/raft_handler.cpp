@@ -43,6 +43,14 @@ bool is_temporary(ProposeError refusal) {
            refusal == ProposeError::transferring;
 }
 
+// A node is shown as a voter only when its promotion is complete. Until then the cluster may depend
+// on the old voters, and an operator must not take it for safe to stop one of them.
+const char* role_of_member(const RaftCore& core, NodeId id) {
+    const Membership& known =
+        core.committed_own_term() ? core.membership_at(core.commit_index()) : core.membership();
+    return known.is_voter(id) && !known.is_joining(id) ? "voter" : "learner";
+}
+
 }  // namespace
 
 RaftHandler::RaftHandler(Scheduler& scheduler, RaftNode& node, CommandName name_of_command)
@@ -157,7 +165,7 @@ Response RaftHandler::members_response(int status) const {
             list.push_back({{"id", member.id},
                             {"url", address.url},
                             {"disk_id", address.disk_id},
-                            {"role", member.is_voter ? "voter" : "learner"}});
+                            {"role", role_of_member(driver->core(), member.id)}});
         }
     }
     return JSONResponse(status, {{"members", list}});
@@ -291,7 +299,8 @@ void RaftHandler::set_own_address(const JoinRequest& request, const Responder& r
         return;
     }
     const std::string address = MemberAddress{request.asked_url, node_.identity().disk_id}.text();
-    change_members({MembershipChange::Kind::set_address, self->id, address}, respond,
+    const MembershipChange change{MembershipChange::Kind::set_address, self->id, address};
+    change_members([change] { return change; }, respond,
                    [this, request, respond] { add_or_move(request, respond); });
 }
 
@@ -306,7 +315,8 @@ void RaftHandler::add_or_move(const JoinRequest& request, const Responder& respo
         member != nullptr
             ? MembershipChange{MembershipChange::Kind::set_address, member->id, address}
             : MembershipChange{MembershipChange::Kind::add_learner, no_node, address};
-    change_members(change, respond, [this, request, respond] { confirm_member(request, respond); });
+    change_members([change] { return change; }, respond,
+                   [this, request, respond] { confirm_member(request, respond); });
 }
 
 void RaftHandler::confirm_member(const JoinRequest& request, const Responder& respond) const {
@@ -322,23 +332,14 @@ void RaftHandler::confirm_member(const JoinRequest& request, const Responder& re
 
 // ---- changes by operators ----------------------------------------------------------------------
 
-void RaftHandler::when_failures_are_known(const Responder& respond, std::function<void()> then) {
-    wait_for(
-        [this, at = node_.driver()->core().failures_known_at_tick(), then = std::move(then)] {
-            if (node_.driver()->core().ticks() < at) return false;
-            then();
-            return true;
-        },
-        respond);
-}
-
-void RaftHandler::change_members(const MembershipChange& change, const Responder& respond,
+void RaftHandler::change_members(std::function<MembershipChange()> change, const Responder& respond,
                                  std::function<void()> then) {
     const auto proposed = std::make_shared<Proposed>();
     wait_for(
-        [this, change, proposed, respond, then = std::move(then)] {
+        [this, change = std::move(change), proposed, roll_call = RollCall(), respond,
+         then = std::move(then)]() mutable {
             if (proposed->index == 0) {
-                *proposed = node_.driver()->change_membership(change);
+                *proposed = node_.driver()->change_membership(change(), roll_call);
                 if (is_temporary(proposed->refusal)) return false;
             }
             if (proposed->refusal != ProposeError::none) {
@@ -350,9 +351,10 @@ void RaftHandler::change_members(const MembershipChange& change, const Responder
             const auto term = core.log().term_at(proposed->index);
             if (term && *term != proposed->term) {
                 respond(JSONResponse::unavailable("another leader took over, ask again"));
-            } else {
-                then();
+                return true;
             }
+            if (core.membership_at(core.applied_index()).is_joint()) return false;
+            then();
             return true;
         },
         respond);
@@ -368,7 +370,7 @@ void RaftHandler::remove_member(const JSONRequest& request, const Responder& res
         if (id == node_.id() && node_.driver()->hand_over_leadership()) {
             remove_when_another_leads(request, respond);
         } else {
-            when_failures_are_known(respond, [this, id, respond] { remove_now(id, respond); });
+            remove_now(id, respond);
         }
     });
 }
@@ -385,10 +387,11 @@ void RaftHandler::remove_when_another_leads(const JSONRequest& request, const Re
 
 void RaftHandler::remove_now(NodeId id, const Responder& respond) {
     const std::string url = node_.links().url(id);
-    change_members({MembershipChange::Kind::remove, id, {}}, respond, [this, url, respond] {
-        notify_removed(url);
-        respond(members_response(200));
-    });
+    change_members([this, id] { return node_.removal_of(id); }, respond,
+                   [this, url, respond] {
+                       notify_removed(url);
+                       respond(members_response(200));
+                   });
 }
 
 // The clients of the removed node should use another one at once. If this request is lost, the node
@@ -416,8 +419,7 @@ void RaftHandler::transfer_leadership(const JSONRequest& request, const Responde
     const NodeId wanted = target == object.end() ? no_node : target->get<NodeId>();
     as_leader(request, respond, [this, respond, wanted] {
         if (wanted != no_node) {
-            when_failures_are_known(respond,
-                                    [this, respond, wanted] { transfer_to(wanted, respond); });
+            transfer_to(wanted, respond);
         } else if (node_.driver()->hand_over_leadership()) {
             confirm_new_leader(respond);
         } else {
@@ -426,13 +428,21 @@ void RaftHandler::transfer_leadership(const JSONRequest& request, const Responde
     });
 }
 
+// Writes pause during a transfer, so it begins only when the target has shown that it runs.
 void RaftHandler::transfer_to(NodeId target, const Responder& respond) {
-    const auto proposed = node_.driver()->transfer_leadership(target);
-    if (proposed.refusal == ProposeError::none) {
-        confirm_new_leader(respond);
-    } else {
-        respond(refusal_response(proposed));
-    }
+    wait_for(
+        [this, target, respond, roll_call = node_.driver()->call_roll()] {
+            const auto& core = node_.driver()->core();
+            if (core.is_open(roll_call) && !core.has_answered(target, roll_call)) return false;
+            const auto proposed = node_.driver()->transfer_leadership(target);
+            if (proposed.refusal == ProposeError::none) {
+                confirm_new_leader(respond);
+            } else {
+                respond(refusal_response(proposed));
+            }
+            return true;
+        },
+        respond);
 }
 
 void RaftHandler::confirm_new_leader(const Responder& respond) {

@@ -19,10 +19,11 @@ namespace gavel::raft {
 //     POST   /raft/hello                 two nodes exchange their identities
 //     POST   /raft/removed               notifies a node that it was removed
 //     GET    /raft/watch                 waits at the leader (LeaderWatch)
-//     GET    /raft/status                role, term, indexes, peers; with the secret, the last
-//     entries GET    /raft/members POST   /raft/members               a node asks to join
-//     (JoinRequest) DELETE /raft/members/<id> POST   /raft/transfer_leadership   {"target": 3}; {}:
-//     the follower with the most entries
+//     GET    /raft/status                role, term, indexes, peers; with the secret, last entries
+//     GET    /raft/members
+//     POST   /raft/members               a node asks to join (JoinRequest)
+//     DELETE /raft/members/<id>
+//     POST   /raft/transfer_leadership   {"target": 3}; {}: the follower with the most entries
 //
 // All but the status need the cluster's secret. The leader makes all changes; other nodes forward
 // the request to it. Loop thread only. Borrows the node.
@@ -64,10 +65,9 @@ class RaftHandler : public JSONRequestHandler {
     // The steps of POST /raft/transfer_leadership.
     void transfer_to(NodeId target, const Responder& respond);
     void confirm_new_leader(const Responder& respond);
-    // Calls `then` once the leader knows which nodes are down now.
-    void when_failures_are_known(const Responder& respond, std::function<void()> then);
-    // Calls `then` when the change is applied; otherwise responds with the reason.
-    void change_members(const MembershipChange& change, const Responder& respond,
+    // Calls `then` when the change is complete; otherwise responds with the reason. `change` is
+    // called for each attempt to propose it.
+    void change_members(std::function<MembershipChange()> change, const Responder& respond,
                         std::function<void()> then);
     // Calls `done` every few milliseconds until it returns true or throws HTTPError. Responds with
     // 504 after a timeout.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "common/base/crypto.h"
 #include "common/base/text.h"
@@ -117,8 +118,10 @@ std::string RaftNode::waits_for() const {
 std::vector<LogMember> RaftNode::members() const {
     std::vector<LogMember> members;
     if (driver_ == nullptr) return members;
-    for (const auto& member : driver_->core().membership().members()) {
-        members.push_back({member.id, MemberAddress::parse(member.address).url, member.is_voter});
+    const Membership& membership = driver_->core().membership();
+    for (const auto& member : membership.members()) {
+        members.push_back({member.id, MemberAddress::parse(member.address).url,
+                           member.is_voter && !membership.is_leaving(member.id)});
     }
     return members;
 }
@@ -355,23 +358,45 @@ void RaftNode::follow_membership() {
     scheduler_.call_after_ms(follow_ms, lifetime_.guard([this] { follow_membership(); }));
 }
 
-// Four voters survive the loss of one, like three, but need one more acknowledgement for each
-// write. So the number of voters stays odd: learners become voters in pairs, or alone if the number
-// is even.
-void RaftNode::promote_learners() {
+std::vector<NodeId> RaftNode::learners_ready_for(Promotion promotion) const {
     const auto& core = driver_->core();
-    if (core.role() != Role::leader) return;
-    std::vector<NodeId> caught_up;
+    const auto& may_be_joint = settings_.may_promote_jointly;
+    std::vector<NodeId> ready;
     for (const auto& member : core.membership().members()) {
-        if (!member.is_voter && core.has_caught_up(member.id)) caught_up.push_back(member.id);
+        if (member.is_voter) continue;
+        if (promotion == Promotion::joint && may_be_joint && !may_be_joint(member.id)) continue;
+        if (core.has_caught_up(member.id)) ready.push_back(member.id);
     }
-    const std::size_t missing = core.membership().voters().size() % 2 == 0 ? 1 : 2;
-    if (caught_up.size() < missing) return;
-    const NodeId next = caught_up.front();
-    const auto proposed = driver_->change_membership({MembershipChange::Kind::promote, next, {}});
-    if (proposed.refusal == ProposeError::none) {
-        service_logger("raft")->info("node {} has caught up and becomes a voter", next);
+    return ready;
+}
+
+// Four voters survive the loss of one, like three, but need one more acknowledgement for each
+// write. So the number of voters stays odd: two learners become voters together, or one alone if
+// the number is even. Either way, the other nodes still have a majority if a promoted one dies.
+void RaftNode::promote_learners() {
+    const bool is_even = driver_->core().membership().voters().size() % 2 == 0;
+    const std::size_t wanted = is_even ? 1 : 2;
+    auto chosen = learners_ready_for(is_even ? Promotion::single : Promotion::joint);
+    chosen.resize(chosen.size() < wanted ? 0 : wanted);
+    if (chosen != std::exchange(next_voters_, chosen)) roll_call_ = {};
+    if (chosen.empty()) return;
+    const MembershipChange change{.kind = MembershipChange::Kind::promote, .promoted = chosen};
+    if (driver_->change_membership(change, roll_call_).refusal != ProposeError::none) return;
+    for (const NodeId learner : chosen) {
+        service_logger("raft")->info("node {} has caught up and becomes a voter", learner);
     }
+}
+
+// If the learner were promoted after the removal, three voters would be two for a moment, and the
+// death of one of them would stop the cluster.
+MembershipChange RaftNode::removal_of(NodeId member) const {
+    const Membership& membership = driver_->core().membership();
+    MembershipChange change{.kind = MembershipChange::Kind::remove, .id = member};
+    if (membership.is_voter(member) && membership.voters().size() % 2 == 1) {
+        const auto ready = learners_ready_for(Promotion::joint);
+        if (!ready.empty()) change.promoted = {ready.front()};
+    }
+    return change;
 }
 
 // A leader that can call the others but cannot be called keeps its majority, although no write
@@ -380,17 +405,20 @@ void RaftNode::hand_over_if_uncalled() {
     const auto& core = driver_->core();
     if (!leads() || scheduler_.now_us() < hands_over_again_us_) return;
     const auto patience_ms = std::max(settings_.election_min_ms / 3, min_uncalled_ms);
-    std::size_t callers = 1;
+    std::vector<NodeId> callers{id()};
     std::optional<PeerStatus> successor;
     for (const auto& peer : core.peers()) {
         if (!peer.recently_heard || !core.membership().is_voter(peer.id)) continue;
         if (!links_.cannot_be_called_by(peer.id, patience_ms)) {
-            ++callers;
+            callers.push_back(peer.id);
         } else if (!successor || peer.match > successor->match) {
             successor = peer;  // this node can call it, since the report was an answer
         }
     }
-    if (!successor || callers >= majority_of(core.membership().voters().size())) return;
+    const auto can_call = [&callers](NodeId voter) {
+        return std::ranges::contains(callers, voter);
+    };
+    if (!successor || core.membership().quorum().is_reached(can_call)) return;
     if (driver_->transfer_leadership(successor->id).refusal != ProposeError::none) return;
     hands_over_again_us_ = scheduler_.now_us() + settings_.election_max_ms * 1000;
     service_logger("raft")->warn(

@@ -44,6 +44,9 @@ struct NodeSettings {     // NOLINT(clang-analyzer-optin.performance.Padding): o
     // name.
     std::uint8_t oldest_version = 0;
     std::function<std::string(const std::string& node)> older_refusal = {};
+    // Asked at the leader: true if this learner and the other members can read a joint membership.
+    // Without the function they can.
+    std::function<bool(NodeId learner)> may_promote_jointly = {};
     bool is_dedicated = false;  // see RaftDriver::Options
 };
 
@@ -106,6 +109,9 @@ class RaftNode : public LogNode {
     std::string refusal_of_version(const nlohmann::json& answer, const std::string& name) const;
     // This node was removed from the cluster.
     void end_removed(const std::string& why);
+    // At the leader: the change that removes this member. A waiting learner takes the place of a
+    // voter in the same change.
+    MembershipChange removal_of(NodeId member) const;
     // The member with this disk, or null.
     const Member* member_with_disk(const std::string& disk_id) const;
     // The headers of this node's requests to other nodes, by which they admit it.
@@ -129,6 +135,8 @@ class RaftNode : public LogNode {
     void note_election();
     void watch_leader();
     void follow_membership();
+    enum class Promotion : std::uint8_t { single, joint };
+    std::vector<NodeId> learners_ready_for(Promotion promotion) const;
     void promote_learners();
     void hand_over_if_uncalled();
     // True once the removal is committed.
@@ -156,7 +164,9 @@ class RaftNode : public LogNode {
     std::unique_ptr<Executor> background_;
     std::unique_ptr<RaftDriver> driver_;
     std::unique_ptr<LeaderWatch> leader_watch_;
-    Membership linked_;  // the membership that links_ has
+    Membership linked_;                // the membership that links_ has
+    std::vector<NodeId> next_voters_;  // the learners that promote_learners() has chosen
+    RollCall roll_call_;               // for their promotion
     std::int64_t last_election_ms_ = 0;
     Term last_term_ = 0;  // and the leader, of the last election
     NodeId last_leader_ = no_node;

@@ -181,6 +181,120 @@ TEST_CASE(
     cluster.wait_for_commands({"a", "b", "c"});
 }
 
+std::vector<std::string> roles(NodeCluster& cluster, NodeId at) {
+    std::vector<std::string> found;
+    const json answer = parse_json(cluster.ask(at, "GET", "/raft/members")->body());
+    for (const json& member : answer["members"]) found.push_back(member["role"]);
+    return found;
+}
+
+// The kinds of the membership entries in the log of a node since `first`: true for a joint one.
+std::vector<bool> joint_entries(NodeCluster& cluster, NodeId at, Index first) {
+    std::vector<bool> found;
+    const RaftLog& log = cluster[at].node->driver()->core().log();
+    for (Index index = first; index <= log.last_index(); ++index) {
+        if (log.at(index).kind != EntryKind::membership) continue;
+        found.push_back(Membership::decode(log.at(index).payload.view()).is_joint());
+    }
+    return found;
+}
+
+TEST_CASE("a learner that dies while the next one joins gets no vote, and can be replaced") {
+    for (const NodeId founders : {1U, 3U}) {
+        NodeCluster cluster(founders);
+        cluster.start_all();
+        const NodeId leader = cluster.wait_for_leader();
+        const NodeId dead = founders + 1;
+        cluster.join(dead, leader);
+        cluster.run_ms(5'000);
+        cluster.stop(dead);
+        cluster.join(dead + 1, leader);
+        cluster.run_ms(5'000);
+        CHECK(voters(cluster, leader) == founders);
+        cluster.propose("a");
+        cluster.wait_for_commands({"a"});
+
+        cluster.join(dead + 2, leader);
+        cluster.run_until([&] { return voters(cluster, leader) == founders + 2; });
+        const auto target = "/raft/members/" + std::to_string(dead);
+        CHECK(cluster.ask(leader, "DELETE", target)->status() == 200);
+        CHECK(roles(cluster, leader) == std::vector<std::string>(founders + 2, "voter"));
+    }
+}
+
+TEST_CASE("a node is shown as a voter only when its promotion is complete") {
+    NodeCluster cluster(0);
+    cluster.start_alone(1);
+    cluster.join(2, 1);
+    cluster.join(3, 1);
+    const RaftCore& core = cluster[1].node->driver()->core();
+    cluster.run_until([&] { return core.has_caught_up(2) && core.has_caught_up(3); });
+    RollCall roll_call;
+    const MembershipChange change{.kind = MembershipChange::Kind::promote, .promoted = {2, 3}};
+    cluster.run_until(
+        [&] { return cluster[1].node->driver()->change_membership(change, roll_call).index > 0; });
+    cluster.isolate(1);
+    cluster.run_ms(5'000);
+    REQUIRE(core.membership().is_joint());
+    CHECK(roles(cluster, 1) == std::vector<std::string>{"voter", "learner", "learner"});
+
+    // The joint membership is read from the disk, and one of the new voters is enough to end it.
+    cluster.stop(2);
+    cluster.stop(1);
+    cluster.heal();
+    cluster.start(1);
+    cluster.propose("a");
+    cluster.wait_for_commands({"a"});
+    CHECK(roles(cluster, 3) == std::vector<std::string>(3, "voter"));
+}
+
+TEST_CASE("a waiting learner takes the place of a removed voter in the same change") {
+    NodeCluster cluster(3);
+    cluster.start_all();
+    const NodeId leader = cluster.wait_for_leader();
+    cluster.join(4, leader);
+    cluster.run_ms(2'000);
+    const Index first = cluster[leader].node->driver()->core().log().last_index() + 1;
+    const auto removed =
+        cluster.ask(leader, "DELETE", "/raft/members/" + std::to_string(leader % 3 + 1));
+    const json members = parse_json(removed->body())["members"];
+    REQUIRE(members.size() == 3);
+    CHECK(members[2]["role"] == "voter");
+    CHECK(joint_entries(cluster, leader, first) == std::vector{true, false});
+}
+
+TEST_CASE("a voter is removed without a successor if the waiting learner has just died") {
+    NodeCluster cluster(3);
+    cluster.start_all();
+    const NodeId leader = cluster.wait_for_leader();
+    cluster.join(4, leader);
+    cluster.run_ms(2'000);
+    cluster.stop(4);
+    const auto target = "/raft/members/" + std::to_string(leader % 3 + 1);
+    CHECK(cluster.ask(leader, "DELETE", target)->status() == 200);
+    CHECK(roles(cluster, leader) == std::vector<std::string>{"voter", "voter", "learner"});
+}
+
+TEST_CASE("while a node cannot read a joint membership, pairs wait and single changes go on") {
+    NodeCluster cluster(3);
+    for (const NodeId id : {1U, 2U, 3U}) {
+        cluster.settings(id).may_promote_jointly = [](NodeId) { return false; };
+    }
+    cluster.start_all();
+    const NodeId leader = cluster.wait_for_leader();
+    cluster.join(4, leader);
+    cluster.join(5, leader);
+    cluster.run_ms(5'000);
+    CHECK(voters(cluster, leader) == 3);
+
+    const Index first = cluster[leader].node->driver()->core().log().last_index() + 1;
+    const auto target = "/raft/members/" + std::to_string(leader % 3 + 1);
+    CHECK(cluster.ask(leader, "DELETE", target)->status() == 200);
+    cluster.run_ms(5'000);
+    CHECK(voters(cluster, leader) == 3);
+    CHECK(joint_entries(cluster, leader, first) == std::vector{false, false});
+}
+
 // Otherwise it is ready before it has asked anybody for people and pictures.
 TEST_CASE("a node that joins reaches each member as soon as it knows of it") {
     NodeCluster cluster(3);

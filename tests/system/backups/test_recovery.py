@@ -88,6 +88,27 @@ class StoppedMachine(RecoveryTest):
         self.back_up(restored)
         self.verify()
 
+    def test_a_new_machine_goes_on_if_the_first_dies_during_its_promotion(self):
+        first = self.gavel = self.platform()
+        lot = first.create()["id"]
+        self.assert_answer(first.bid(lot, "ann", 60), 200)
+        survivor, third = self.joined(first), self.joined(first)
+        wait_voters([first, survivor, third])
+        lots = first.auctions()
+        wait_for(lambda: survivor.log_index() == first.log_index(), 20, "it has the whole log")
+        for machine in (survivor, third, first):
+            machine.kill()
+        # The survivor's log ends with the joint membership, as if the first machine had died then.
+        log = survivor.data_dir / "auction.db"
+        (_, final), (index, joint) = query(
+            log, "SELECT idx, payload FROM entries WHERE kind = 2 ORDER BY idx DESC LIMIT 2")
+        self.assertEqual(joint, final + bytes([0, 1, 1]))
+        query(log, "DELETE FROM entries WHERE idx > ?", index)
+
+        restored = self.follow_the_manual(survivor)
+        self.assertEqual(restored.auctions(), lots)
+        self.assert_answer(restored.bid(lot, "bob", 70), 200)
+
     def test_an_offline_backup_changes_no_data_and_a_running_server_continues_it(self):
         def databases():
             return {file.name: file.read_bytes() for file in gavel.data_dir.iterdir()
