@@ -88,8 +88,10 @@ AuctionNode::AuctionNode(Host& host, const Options& options)
         settings.version = own_version;
         settings.oldest_version = auction::Command::oldest_rules_in_cluster;
         settings.older_refusal = older_release_refusal;
-        settings.may_promote_jointly = [this](raft::NodeId learner) {
-            return agreement_->may_promote_jointly(learner);
+        settings.joint_support = [this](raft::NodeId learner) {
+            using enum raft::JointSupport;
+            const auto shares = agreement_->shares_format(learner, auction::Command::rules_of_0_9);
+            return !shares ? unknown : *shares ? yes : no;
         };
         auto node = std::make_unique<raft::RaftNode>(host, settings, make_reader);
         node_handler_ = std::make_unique<raft::RaftHandler>(host.loop(), *node, name_of_command);

@@ -183,11 +183,9 @@ void ClusterAgreement::compare_rules() {
     house_.set_common_rules(common);
 }
 
-// A node that has not answered counts as upgraded once all earlier members were. That is not enough
-// for a new voter: if it could not read its own promotion, the cluster might lose its majority.
-bool ClusterAgreement::may_promote_jointly(LogNode::Id learner) const {
-    constexpr auto needed = auction::Command::rules_of_0_9;
-    return house_.rules_version() >= needed && rules_.answer_of(learner) >= needed;
+std::optional<bool> ClusterAgreement::shares_format(LogNode::Id node, std::uint8_t format) const {
+    return rules_.answer_of(node).transform(
+        [&](std::uint8_t named) { return std::min(named, house_.rules_version()) >= format; });
 }
 
 bool ClusterAgreement::waits_for_time() const {

@@ -58,8 +58,9 @@ class ClusterAgreement : public JSONRequestHandler {
     bool waits_for_time() const;
     // This node has just begun to lead, and the others may know the time or allow a newer format.
     bool waits_for_others() const;
-    // See raft::NodeSettings::may_promote_jointly.
-    bool may_promote_jointly(LogNode::Id learner) const;
+    // At the leader: whether this node and all others know a format. Nothing until the node itself
+    // has said so: that the earlier members were upgraded proves nothing about a new one.
+    std::optional<bool> shares_format(LogNode::Id node, std::uint8_t format) const;
 
   private:
     // The messages of one exchange(). Each answer takes effect when it arrives.

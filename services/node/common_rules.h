@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "common/log/log_node.h"
@@ -24,10 +25,9 @@ class CommonRules {
     void note_agreed(std::uint8_t version) { agreed_ = std::max(agreed_, std::min(version, own_)); }
 
     void note_answer(LogNode::Id node, std::uint8_t version) { answers_[node] = version; }
-    // 0 if the node has not answered.
-    std::uint8_t answer_of(LogNode::Id node) const {
+    std::optional<std::uint8_t> answer_of(LogNode::Id node) const {
         const auto answer = answers_.find(node);
-        return answer == answers_.end() ? 0 : answer->second;
+        return answer == answers_.end() ? std::nullopt : std::optional(answer->second);
     }
     // A node can restart with another version while this one does not lead.
     void forget_answers() { answers_.clear(); }

@@ -16,6 +16,7 @@ constexpr std::int64_t check_again_ms = 10;
 // Below the time for which the other node waits for the answer to its own greeting.
 constexpr std::int64_t greet_back_timeout_ms = 400;
 constexpr std::int64_t change_timeout_us = 5'000'000;
+constexpr std::int64_t successor_timeout_us = 4'000'000;
 // Has one character for each node that forwarded the request.
 constexpr const char* hops_header = "Gavel-Hops";
 constexpr std::size_t max_hops = 3;
@@ -332,14 +333,16 @@ void RaftHandler::confirm_member(const JoinRequest& request, const Responder& re
 
 // ---- changes by operators ----------------------------------------------------------------------
 
-void RaftHandler::change_members(std::function<MembershipChange()> change, const Responder& respond,
+void RaftHandler::change_members(NextChange change, const Responder& respond,
                                  std::function<void()> then) {
     const auto proposed = std::make_shared<Proposed>();
     wait_for(
         [this, change = std::move(change), proposed, roll_call = RollCall(), respond,
          then = std::move(then)]() mutable {
             if (proposed->index == 0) {
-                *proposed = node_.driver()->change_membership(change(), roll_call);
+                const auto wanted = change();
+                if (!wanted) return false;
+                *proposed = node_.driver()->change_membership(*wanted, roll_call);
                 if (is_temporary(proposed->refusal)) return false;
             }
             if (proposed->refusal != ProposeError::none) {
@@ -387,11 +390,17 @@ void RaftHandler::remove_when_another_leads(const JSONRequest& request, const Re
 
 void RaftHandler::remove_now(NodeId id, const Responder& respond) {
     const std::string url = node_.links().url(id);
-    change_members([this, id] { return node_.removal_of(id); }, respond,
-                   [this, url, respond] {
-                       notify_removed(url);
-                       respond(members_response(200));
-                   });
+    const auto removal = [this, id, until_us = scheduler_.now_us() + successor_timeout_us] {
+        auto change = node_.removal_of(id);
+        if (change || scheduler_.now_us() < until_us) return change;
+        throw HTTPError(503,
+                        "the learner that will take this voter's place is still copying the log; "
+                        "try again, or remove the learner first");
+    };
+    change_members(removal, respond, [this, url, respond] {
+        notify_removed(url);
+        respond(members_response(200));
+    });
 }
 
 // The clients of the removed node should use another one at once. If this request is lost, the node

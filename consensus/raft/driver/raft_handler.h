@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "common/http/json_request_handler.h"
@@ -66,9 +67,9 @@ class RaftHandler : public JSONRequestHandler {
     void transfer_to(NodeId target, const Responder& respond);
     void confirm_new_leader(const Responder& respond);
     // Calls `then` when the change is complete; otherwise responds with the reason. `change` is
-    // called for each attempt to propose it.
-    void change_members(std::function<MembershipChange()> change, const Responder& respond,
-                        std::function<void()> then);
+    // called for each attempt to propose it. It may return nothing to wait, or throw HTTPError.
+    using NextChange = std::function<std::optional<MembershipChange>()>;
+    void change_members(NextChange change, const Responder& respond, std::function<void()> then);
     // Calls `done` every few milliseconds until it returns true or throws HTTPError. Responds with
     // 504 after a timeout.
     void wait_for(std::function<bool()> done, const Responder& respond);

@@ -358,13 +358,17 @@ void RaftNode::follow_membership() {
     scheduler_.call_after_ms(follow_ms, lifetime_.guard([this] { follow_membership(); }));
 }
 
+JointSupport RaftNode::joint_support(NodeId learner) const {
+    return settings_.joint_support ? settings_.joint_support(learner) : JointSupport::yes;
+}
+
 std::vector<NodeId> RaftNode::learners_ready_for(Promotion promotion) const {
     const auto& core = driver_->core();
-    const auto& may_be_joint = settings_.may_promote_jointly;
     std::vector<NodeId> ready;
     for (const auto& member : core.membership().members()) {
         if (member.is_voter) continue;
-        if (promotion == Promotion::joint && may_be_joint && !may_be_joint(member.id)) continue;
+        if (promotion == Promotion::joint && joint_support(member.id) != JointSupport::yes)
+            continue;
         if (core.has_caught_up(member.id)) ready.push_back(member.id);
     }
     return ready;
@@ -389,14 +393,22 @@ void RaftNode::promote_learners() {
 
 // If the learner were promoted after the removal, three voters would be two for a moment, and the
 // death of one of them would stop the cluster.
-MembershipChange RaftNode::removal_of(NodeId member) const {
+std::optional<MembershipChange> RaftNode::removal_of(NodeId member) const {
     const Membership& membership = driver_->core().membership();
     MembershipChange change{.kind = MembershipChange::Kind::remove, .id = member};
-    if (membership.is_voter(member) && membership.voters().size() % 2 == 1) {
-        const auto ready = learners_ready_for(Promotion::joint);
-        if (!ready.empty()) change.promoted = {ready.front()};
+    const std::size_t voters = membership.voters().size();
+    if (!membership.is_voter(member) || voters == 1 || voters % 2 == 0) return change;
+    if (const auto ready = learners_ready_for(Promotion::joint); !ready.empty()) {
+        change.promoted = {ready.front()};
+        return change;
     }
-    return change;
+    bool has_successor = false;
+    for (const auto& peer : driver_->core().peers()) {
+        if (peer.id == member && !peer.recently_heard) return change;  // it is of no use meanwhile
+        has_successor |= peer.recently_heard && !membership.is_voter(peer.id) &&
+                         joint_support(peer.id) != JointSupport::no;
+    }
+    return has_successor ? std::nullopt : std::optional(change);
 }
 
 // A leader that can call the others but cannot be called keeps its majority, although no write

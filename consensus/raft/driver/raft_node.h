@@ -21,6 +21,9 @@
 
 namespace gavel::raft {
 
+// Whether nodes can read a joint membership, which releases before 0.9 cannot.
+enum class JointSupport : std::uint8_t { unknown, no, yes };
+
 // The settings of one node (docs/operators/cluster.md). Without `peers` and `join_url` the node
 // starts a cluster of its own, which others can join.
 struct NodeSettings {     // NOLINT(clang-analyzer-optin.performance.Padding): ordered by topic
@@ -44,9 +47,9 @@ struct NodeSettings {     // NOLINT(clang-analyzer-optin.performance.Padding): o
     // name.
     std::uint8_t oldest_version = 0;
     std::function<std::string(const std::string& node)> older_refusal = {};
-    // Asked at the leader: true if this learner and the other members can read a joint membership.
-    // Without the function they can.
-    std::function<bool(NodeId learner)> may_promote_jointly = {};
+    // Asked at the leader, about this learner and the other members. Without the function, all of
+    // them can read a joint membership.
+    std::function<JointSupport(NodeId learner)> joint_support = {};
     bool is_dedicated = false;  // see RaftDriver::Options
 };
 
@@ -110,8 +113,8 @@ class RaftNode : public LogNode {
     // This node was removed from the cluster.
     void end_removed(const std::string& why);
     // At the leader: the change that removes this member. A waiting learner takes the place of a
-    // voter in the same change.
-    MembershipChange removal_of(NodeId member) const;
+    // voter in the same change. Nothing while such a learner is not ready for that.
+    std::optional<MembershipChange> removal_of(NodeId member) const;
     // The member with this disk, or null.
     const Member* member_with_disk(const std::string& disk_id) const;
     // The headers of this node's requests to other nodes, by which they admit it.
@@ -135,6 +138,7 @@ class RaftNode : public LogNode {
     void note_election();
     void watch_leader();
     void follow_membership();
+    JointSupport joint_support(NodeId learner) const;
     enum class Promotion : std::uint8_t { single, joint };
     std::vector<NodeId> learners_ready_for(Promotion promotion) const;
     void promote_learners();

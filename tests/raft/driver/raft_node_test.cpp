@@ -263,6 +263,24 @@ TEST_CASE("a waiting learner takes the place of a removed voter in the same chan
     CHECK(joint_entries(cluster, leader, first) == std::vector{true, false});
 }
 
+TEST_CASE("a running voter stays until its successor is ready, and a dead one does not") {
+    NodeCluster cluster(3);
+    for (const NodeId id : {1U, 2U, 3U}) {
+        cluster.settings(id).joint_support = [](NodeId) { return JointSupport::unknown; };
+    }
+    cluster.start_all();
+    const NodeId leader = cluster.wait_for_leader();
+    const NodeId leaving = leader % 3 + 1;
+    cluster.join(4, leader);
+    const auto target = "/raft/members/" + std::to_string(leaving);
+    const auto refused = cluster.ask(leader, "DELETE", target);
+    CHECK(refused->status() == 503);
+    CHECK(contains(refused->body(), "take this voter's place"));
+    CHECK(voters(cluster, leader) == 3);
+    cluster.stop(leaving);
+    CHECK(cluster.ask(leader, "DELETE", target)->status() == 200);
+}
+
 TEST_CASE("a voter is removed without a successor if the waiting learner has just died") {
     NodeCluster cluster(3);
     cluster.start_all();
@@ -278,7 +296,7 @@ TEST_CASE("a voter is removed without a successor if the waiting learner has jus
 TEST_CASE("while a node cannot read a joint membership, pairs wait and single changes go on") {
     NodeCluster cluster(3);
     for (const NodeId id : {1U, 2U, 3U}) {
-        cluster.settings(id).may_promote_jointly = [](NodeId) { return false; };
+        cluster.settings(id).joint_support = [](NodeId) { return JointSupport::no; };
     }
     cluster.start_all();
     const NodeId leader = cluster.wait_for_leader();

@@ -7,6 +7,7 @@ import itertools
 import shutil
 
 from harness.gavel_process import free_port
+from harness.http_client import Answer
 from harness.ledger import Ledger
 from harness.program import extended, main
 from harness.raft_cluster import RaftCluster, RaftNode
@@ -23,7 +24,11 @@ class Membership(RaftTest):
         return node
 
     def remove(self, cluster: RaftCluster, node: RaftNode, asked: RaftNode) -> None:
-        self.assert_answer(asked.call("DELETE", f"/raft/members/{node.id}"), 200)
+        def answers() -> list[Answer]:
+            answer = asked.call("DELETE", f"/raft/members/{node.id}")
+            return [] if b"is still copying the log" in answer.body else [answer]
+
+        self.assert_answer(wait_for(answers, 60, "the successor is ready")[0], 200)
         if node.process.running:
             self.assertEqual(node.process.wait(10), 0)
             self.assertRegex(node.log(), "was removed from (this|its) cluster")
