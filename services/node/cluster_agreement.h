@@ -58,8 +58,8 @@ class ClusterAgreement : public JSONRequestHandler {
     bool waits_for_time() const;
     // This node has just begun to lead, and the others may know the time or allow a newer format.
     bool waits_for_others() const;
-    // At the leader: whether this node and all others know a format. Nothing until the node itself
-    // has said so: that the earlier members were upgraded proves nothing about a new one.
+    // At the leader: whether `node` and all other members know a format. Nothing until `node` has
+    // named its own, because the upgrade of earlier members proves nothing about a new one.
     std::optional<bool> shares_format(LogNode::Id node, std::uint8_t format) const;
 
   private:

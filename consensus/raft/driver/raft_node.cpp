@@ -367,8 +367,8 @@ std::vector<NodeId> RaftNode::learners_ready_for(Promotion promotion) const {
     std::vector<NodeId> ready;
     for (const auto& member : core.membership().members()) {
         if (member.is_voter) continue;
-        if (promotion == Promotion::joint && joint_support(member.id) != JointSupport::yes)
-            continue;
+        const bool may_be_joint = joint_support(member.id) == JointSupport::yes;
+        if (promotion == Promotion::joint && !may_be_joint) continue;
         if (core.has_caught_up(member.id)) ready.push_back(member.id);
     }
     return ready;
