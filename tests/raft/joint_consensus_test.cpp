@@ -25,11 +25,10 @@ Cluster with_learners(std::size_t voters, std::size_t learners) {
         cluster.add_empty(id);
         REQUIRE(cluster.change(1, {MembershipChange::Kind::add_learner, id}).index > 0);
         cluster.settle();
-        if (voters == 1 && id == 2) {  // a node that was alone has dropped its log
-            cluster.compact(1);
-            cluster.settle();
-        }
     }
+    if (voters == 1) cluster.compact(1);  // a node that was alone has dropped its log
+    cluster.tick(1, 10);
+    cluster.settle();
     return cluster;
 }
 
@@ -172,13 +171,14 @@ TEST_CASE("no other change begins during joint consensus") {
           ProposeError::change_pending);
 }
 
-TEST_CASE("the others go on, whichever follower dies after whichever message of a change") {
+TEST_CASE("the others go on, whichever node dies after whichever message of a change") {
     struct Row {
         std::size_t voters;
         std::size_t learners;
         MembershipChange change;
         Ids victims;
     };
+    // Only the single voter of a cluster is needed until the change is complete.
     const Row rows[] = {{1, 2, promotion_of({2, 3}), {2, 3}},
                         {2, 1, promotion_of({3}), {2, 3}},
                         {3, 2, promotion_of({4, 5}), {1, 2, 4}},
