@@ -224,6 +224,8 @@ TEST_CASE("a learner that dies while the next one joins gets no vote, and can be
 
 TEST_CASE("a node is shown as a voter only when its promotion is complete") {
     NodeCluster cluster(0);
+    // The test begins the promotion, so that it can cut the network at that moment.
+    cluster.settings(1).joint_support = [](NodeId) { return JointSupport::no; };
     cluster.start_alone(1);
     cluster.join(2, 1);
     cluster.join(3, 1);

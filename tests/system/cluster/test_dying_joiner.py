@@ -12,7 +12,7 @@ from harness.system_test import SystemTest
 from harness.waiting import wait_for
 
 # The leader takes long to notice that a machine is silent.
-PATIENT = {"RAFT_HEARTBEAT_MS": "5000", "RAFT_ELECTION_TIMEOUT_MS": "30000-32000"}
+PATIENT = {"RAFT_HEARTBEAT_MS": "300", "RAFT_ELECTION_TIMEOUT_MS": "60000-62000"}
 
 
 class DyingJoiner(SystemTest):
