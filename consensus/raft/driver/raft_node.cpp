@@ -378,12 +378,16 @@ std::vector<NodeId> RaftNode::learners_ready_for(Promotion promotion) const {
 // write. So the number of voters stays odd: two learners become voters together, or one alone if
 // the number is even. Either way, the other nodes still have a majority if a promoted one dies.
 void RaftNode::promote_learners() {
-    const bool is_even = driver_->core().membership().voters().size() % 2 == 0;
+    const auto& core = driver_->core();
+    const bool is_even = core.membership().voters().size() % 2 == 0;
     const std::size_t wanted = is_even ? 1 : 2;
     auto chosen = learners_ready_for(is_even ? Promotion::single : Promotion::joint);
-    chosen.resize(chosen.size() < wanted ? 0 : wanted);
-    if (chosen != std::exchange(next_voters_, chosen)) roll_call_ = {};
-    if (chosen.empty()) return;
+    const bool are_same = std::exchange(next_voters_, chosen) == chosen;
+    if (chosen.size() < wanted) return;
+    if (!are_same || !core.is_open(roll_call_)) roll_call_ = driver_->call_roll();
+    std::erase_if(chosen, [&](NodeId learner) { return !core.has_answered(learner, roll_call_); });
+    if (chosen.size() < wanted) return;
+    chosen.resize(wanted);
     const MembershipChange change{.kind = MembershipChange::Kind::promote, .promoted = chosen};
     if (driver_->change_membership(change, roll_call_).refusal != ProposeError::none) return;
     for (const NodeId learner : chosen) {
