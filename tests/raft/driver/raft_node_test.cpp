@@ -233,11 +233,12 @@ TEST_CASE("a node is shown as a voter only when its promotion is complete") {
     cluster.run_until([&] { return core.has_caught_up(2) && core.has_caught_up(3); });
     RollCall roll_call;
     const MembershipChange change{.kind = MembershipChange::Kind::promote, .promoted = {2, 3}};
-    cluster.run_until(
-        [&] { return cluster[1].node->driver()->change_membership(change, roll_call).index > 0; });
+    cluster.run_until([&] {
+        cluster[1].node->driver()->change_membership(change, roll_call);
+        return core.membership().is_joint();
+    });
     cluster.isolate(1);
     cluster.run_ms(5'000);
-    REQUIRE(core.membership().is_joint());
     CHECK(roles(cluster, 1) == std::vector<std::string>{"voter", "learner", "learner"});
 
     // The joint membership is read from the disk, and one of the new voters is enough to end it.

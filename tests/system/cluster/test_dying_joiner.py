@@ -47,7 +47,8 @@ class DyingJoiner(SystemTest):
         self.bid(self.third)
 
     def test_the_dead_machine_can_be_removed_and_join_with_an_empty_folder(self):
-        ended = run_gavel("members", "--remove", "2", environment=self.first.environment, seconds=30)
+        ended = run_gavel("members", "--remove", "2", seconds=30,
+                          environment=self.first.environment)
         self.assertEqual(ended.status, 0, ended)
         self.first.restart()
         self.bid(self.first)
