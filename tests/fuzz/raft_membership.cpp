@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <string_view>
-#include <vector>
 
 #include "common/base/bytes.h"
 #include "consensus/raft/membership.h"
@@ -25,6 +24,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     require(groups.size() == 2 && !groups[0].empty() && !groups[1].empty(),
             "a joint membership has old and new voters");
     const Membership next = Membership::decode(membership.after_joint().encode());
-    require(next.quorum().groups() == std::vector{groups[1]}, "the new voters follow");
+    require(!next.is_joint() && next.voters() == groups[1], "the new voters follow");
     return 0;
 }
