@@ -111,7 +111,7 @@ MACHINE = re.compile(
 MACHINE_HOMES = (
     # LinuxHost and its parts.
     "common/host/", "common/runtime/", "common/base/clock", "common/base/crypto",
-    "common/http/client/http_service_client", "common/http/client/name_cache",
+    "common/http/client/address_race", "common/http/client/name_cache",
     "common/http/server/http_connection",
     "common/http/server/http_server", "common/http/server/response_sends",
     "common/http/server/stream_sends", "common/storage/files",

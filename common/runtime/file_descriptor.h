@@ -24,6 +24,8 @@ class FileDescriptor {
 
     int get() const { return descriptor_; }
     bool valid() const { return descriptor_ >= 0; }
+    // The caller closes it.
+    [[nodiscard]] int release() { return std::exchange(descriptor_, -1); }
     void reset() {
         if (descriptor_ >= 0) ::close(descriptor_);
         descriptor_ = -1;

@@ -1,15 +1,20 @@
 #include "common/web/proxy.h"
 
 #include <curl/curl.h>
+#include <sys/socket.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <cstdlib>
 #include <memory>
 #include <sstream>
 #include <stdexcept>
 
+#include "common/base/crypto.h"
 #include "common/http/network_address.h"
+#include "common/http/parser.h"
+#include "common/http/url.h"
 
 namespace gavel {
 namespace {
@@ -67,6 +72,28 @@ std::optional<HTTPProxy> HTTPProxy::parse(const std::string& text) {
         .port = port.empty() ? default_proxy_port : static_cast<std::uint16_t>(std::stoi(port)),
         .user = part(CURLUPART_USER, CURLU_URLDECODE),
         .password = part(CURLUPART_PASSWORD, CURLU_URLDECODE)};
+}
+
+bool HTTPProxy::open_tunnel(int socket, const WebURL& url) const {
+    const std::string target = ServiceURL{url.host, url.port}.authority();
+    std::string request = "CONNECT " + target + " HTTP/1.1";
+    append_field(request, "Host", target);
+    if (!user.empty()) {
+        append_field(request, "Proxy-Authorization", "Basic " + base64(user + ':' + password));
+    }
+    request += head_end;
+    if (::send(socket, request.data(), request.size(), MSG_NOSIGNAL) != std::ssize(request)) {
+        return false;
+    }
+    ResponseParser response(true);  // it has no body, and the server waits for the client's TLS
+    while (response.state() != ResponseParser::State::complete) {
+        std::array<char, 1024> bytes;
+        const auto count = ::recv(socket, bytes.data(), bytes.size(), 0);
+        if (count <= 0) return false;
+        response.feed({bytes.data(), static_cast<std::size_t>(count)});
+        if (response.state() == ResponseParser::State::failed) return false;
+    }
+    return response.status() / 100 == 2;
 }
 
 }  // namespace gavel

@@ -21,6 +21,10 @@ struct HTTPProxy {
 
     // Reads "[http://][user:password@]host[:port]". Nothing for other text.
     static std::optional<HTTPProxy> parse(const std::string& text);
+
+    // Asks for a tunnel to the URL's host (RFC 9110, section 9.3.6), over a blocking socket that is
+    // connected to the proxy. Returns false if it refuses, or the socket is shut down meanwhile.
+    bool open_tunnel(int socket, const WebURL& url) const;
 };
 
 }  // namespace gavel

@@ -11,7 +11,7 @@ namespace gavel {
 
 // Like call_web(), for a server that the operator has chosen: Gavel itself, Stripe or the identity
 // provider. It calls any address, whatever `allow_private` says, and lets a proxy resolve the name.
-// Without TLS, the size of the response's headers is bounded only by the time limit.
+// It connects with connect_to_host(), so the time limit includes the lookup of the name.
 WebResponse call_trusted_server(const WebRequest& request, const std::stop_token& cancelled = {});
 
 // Like call_trusted_server(), but keeps connections open for later calls. It never keeps more

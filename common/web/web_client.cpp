@@ -2,10 +2,10 @@
 
 #include <curl/curl.h>
 #include <netdb.h>
+#include <openssl/x509_vfy.h>
 
 #include <algorithm>
 #include <chrono>
-#include <cstdlib>
 #include <cstring>
 #include <memory>
 #include <new>
@@ -17,6 +17,7 @@
 #include "common/http/network_address.h"
 #include "common/http/url.h"
 #include "common/limits.h"
+#include "common/web/authorities.h"
 #include "common/web/proxy.h"
 
 namespace gavel {
@@ -100,14 +101,25 @@ CURLcode perform(CURL* curl, const std::stop_token& cancelled) {
     return result;
 }
 
-Failure failure_of(CURLcode code) {
+CURLcode on_tls_context(CURL*, void* context, void*) {
+    return use_trusted_authorities(static_cast<SSL_CTX*>(context)) ? CURLE_OK : CURLE_OUT_OF_MEMORY;
+}
+
+// libcurl compares the host itself, after OpenSSL has accepted the certificate.
+Failure failure_of_certificate(CURL* curl) {
+    long verification = X509_V_OK;
+    curl_easy_getinfo(curl, CURLINFO_SSL_VERIFYRESULT, &verification);
+    const bool is_accepted = verification == X509_V_OK || verification == X509_V_ERR_UNSPECIFIED;
+    return is_accepted ? Failure::other_host : failure_of_handshake(verification);
+}
+
+Failure failure_of(CURL* curl, CURLcode code) {
     switch (code) {
         case CURLE_FAILED_INIT:
         case CURLE_COULDNT_CONNECT: return Failure::unreachable;
         case CURLE_OPERATION_TIMEDOUT: return Failure::timed_out;
-        case CURLE_SSL_CONNECT_ERROR:
-        case CURLE_SSL_CACERT_BADFILE:
-        case CURLE_PEER_FAILED_VERIFICATION: return Failure::untrusted;
+        case CURLE_SSL_CONNECT_ERROR: return Failure::no_tls;
+        case CURLE_PEER_FAILED_VERIFICATION: return failure_of_certificate(curl);
         default: return Failure::broken;
     }
 }
@@ -152,8 +164,9 @@ WebResponse send_to(const std::vector<std::string>& addresses, const WebRequest&
     set(CURLOPT_PROXY, proxy.c_str());  // these two keep libcurl from reading the environment
     set(CURLOPT_NOPROXY, "");
     set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
-    if (const char* file = std::getenv("SSL_CERT_FILE")) set(CURLOPT_CAINFO, file);
-    if (const char* folder = std::getenv("SSL_CERT_DIR")) set(CURLOPT_CAPATH, folder);
+    set(CURLOPT_CAINFO, static_cast<const char*>(nullptr));  // libcurl would read it for each call
+    set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
+    set(CURLOPT_SSL_CTX_FUNCTION, &on_tls_context);
     set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
     set(CURLOPT_CUSTOMREQUEST, request.method.c_str());
     set(CURLOPT_HTTPHEADER, headers.get());
@@ -177,7 +190,7 @@ WebResponse send_to(const std::vector<std::string>& addresses, const WebRequest&
         return reception.response;
     }
     if (cancelled.stop_requested()) return {Failure::cancelled};
-    const Failure failure = failure_of(code);
+    const Failure failure = failure_of(curl, code);
     if (has_more && failure == Failure::timed_out && !reception.is_connected) {
         return {Failure::unreachable};
     }
@@ -194,6 +207,10 @@ const char* to_string(Failure failure) {
         case Failure::not_found: return "its host name cannot be resolved";
         case Failure::private_address: return "its address is in a private network";
         case Failure::unreachable: return "it cannot be reached";
+        case Failure::no_tls: return "the TLS handshake with it has failed";
+        case Failure::unknown_authority: return "its certificate is from an unknown authority";
+        case Failure::expired: return "its certificate has expired, or is not valid yet";
+        case Failure::other_host: return "its certificate is for another host";
         case Failure::untrusted: return "its certificate cannot be trusted";
         case Failure::timed_out: return "it did not answer in time";
         case Failure::broken: return "its response is invalid";
@@ -202,6 +219,12 @@ const char* to_string(Failure failure) {
         case Failure::none: break;
     }
     return "it answered";
+}
+
+bool is_failed_handshake(Failure failure) {
+    return failure == Failure::no_tls || failure == Failure::unknown_authority ||
+           failure == Failure::expired || failure == Failure::other_host ||
+           failure == Failure::untrusted;
 }
 
 WebResponse call_web(const WebRequest& request, const std::stop_token& cancelled) {

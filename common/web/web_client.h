@@ -42,7 +42,11 @@ struct WebResponse {
         not_found,        // the name has no address
         private_address,  // all addresses of the name are private
         unreachable,
-        untrusted,  // no TLS, or no trusted certificate for this host
+        no_tls,             // the handshake has failed, but not because of the certificate
+        unknown_authority,  // of the certificate, as are the next three
+        expired,
+        other_host,
+        untrusted,  // for any other reason
         timed_out,
         broken,  // no HTTP, or too long
         cancelled,
@@ -63,6 +67,8 @@ struct WebResponse {
 
 // Continues a sentence: "it did not answer in time".
 const char* to_string(WebResponse::Failure failure);
+// True for the failures of the TLS handshake. The server has received no request then.
+bool is_failed_handshake(WebResponse::Failure failure);
 
 // Sends one request and blocks until the response, the time limit or the cancellation. The
 // resolution of the host's name alone has the time limits of the system's resolver.

@@ -29,7 +29,7 @@ const char* code_of(MailConnection::Cause cause) {
 const char* code_of(const auction::StripeCall& call, WebResponse::Failure failure) {
     if (call.cause == auction::StripeCause::key) return "key_refused";
     if (call.cause == auction::StripeCause::permission) return "permission_missing";
-    if (failure == WebResponse::Failure::untrusted) return "untrusted_certificate";
+    if (is_failed_handshake(failure)) return "untrusted_certificate";
     return call.status == 0 ? "no_connection" : "other";
 }
 

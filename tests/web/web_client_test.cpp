@@ -12,6 +12,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstdlib>
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <stdexcept>
@@ -217,20 +218,22 @@ TEST_CASE("the time limit holds for silent servers and for servers that send byt
 }
 
 TEST_CASE("an answer that is too long is a failure, and a long body is not read") {
+    const auto call = each_client();
     const std::string line(1'000'000, 'x');
     for (const auto& serve :
          {endless("HTTP/1.1 200 ", line), endless("HTTP/1.1 200 OK\r\nX: ", line),
+          answering("HTTP/1.1 200 " + line + "\r\n\r\n"),
           endless("HTTP/1.1 200 OK\r\n", "X: x\r\n"),
           endless("", "HTTP/1.1 100 Continue\r\n\r\n")}) {
         const OneServer server(serve);
-        CHECK(call_web(server.request()).failure == Failure::broken);
+        CHECK(call(server.request()).failure == Failure::broken);
     }
     const OneServer server(endless("HTTP/1.1 200 OK\r\n\r\n", line));
-    CHECK(call_web(server.request()).status == 200);
+    CHECK(call(server.request()).status == 200);
     const OneServer other(endless("HTTP/1.1 200 OK\r\n\r\n", line));
     WebRequest request = other.request();
     request.read_body = true;
-    CHECK(call_web(request).failure == Failure::broken);
+    CHECK(call(request).failure == Failure::broken);
 }
 
 TEST_CASE("a cancelled call ends soon") {
@@ -266,6 +269,16 @@ class TLSServer {
     }
 
     std::string certificate() const { return folder_.file("certificate.pem"); }
+
+    // From now on, the server shows its certificate with an end in the past.
+    void expire() const {
+        X509* const shown = SSL_CTX_get0_certificate(context_.get());
+        REQUIRE(X509_gmtime_adj(X509_getm_notAfter(shown), -60) != nullptr);
+        REQUIRE(X509_sign(shown, SSL_CTX_get0_privatekey(context_.get()), EVP_sha256()) > 0);
+        const std::unique_ptr<BIO, decltype(&BIO_free)> file(
+            BIO_new_file(certificate().c_str(), "w"), &BIO_free);
+        REQUIRE(PEM_write_bio_X509(file.get(), shown) == 1);
+    }
 
     OneServer::Serve answering(const std::string& answer = "HTTP/1.1 200 OK\r\n\r\n") const {
         return [this, answer](int socket) {
@@ -347,7 +360,7 @@ TEST_CASE("a proxy is asked for the checked address, and the certificate must be
             const Variable variable("HTTPS_PROXY", "http://" + proxy.authority());
             const WebResponse response = call_web(request);
             CHECK(response.status == (host == "localhost" ? 202 : 0));
-            CHECK(response.failure == (host == "localhost" ? Failure::none : Failure::untrusted));
+            CHECK(response.failure == (host == "localhost" ? Failure::none : Failure::other_host));
         }
         CHECK((asked.starts_with("CONNECT 127.0.0.1:" + port + " ") ||
                asked.starts_with("CONNECT [::1]:" + port + " ")));
@@ -384,15 +397,18 @@ TEST_CASE("a proxy gets its password") {
 }
 
 TEST_CASE("a proxy's refusal is not the receiver's answer") {
-    const OneServer receiver(wait_for_end);
-    const OneServer proxy([](int socket) {
-        receive(socket);
-        send_text(socket, "HTTP/1.1 410 Gone\r\nContent-Length: 0\r\n\r\n");
-    });
-    const Variable variable("HTTPS_PROXY", proxy.authority());
-    const WebResponse response = call_web(receiver.request("https"));
-    CHECK(response.failure == Failure::proxy);
-    CHECK(response.status == 0);
+    const auto call = each_client();
+    for (const std::string& reason : {std::string("Gone"), std::string(1'000'000, 'x')}) {
+        const OneServer receiver(wait_for_end);
+        const OneServer proxy([&reason](int socket) {
+            receive(socket);
+            send_text(socket, "HTTP/1.1 410 " + reason + "\r\nContent-Length: 0\r\n\r\n");
+        });
+        const Variable variable("HTTPS_PROXY", proxy.authority());
+        const WebResponse response = call(receiver.request("https"));
+        CHECK(response.failure == Failure::proxy);
+        CHECK(response.status == 0);
+    }
 }
 
 TEST_CASE("the proxy is for https, except for the hosts in NO_PROXY") {
@@ -420,8 +436,8 @@ TEST_CASE("a server must have a trusted certificate for the host of the URL") {
         Failure failure;
     };
     for (const auto& row : {Row{certificate, "localhost", Failure::none},
-                            Row{certificate, "127.0.0.1", Failure::untrusted},
-                            Row{"/dev/null", "localhost", Failure::untrusted}}) {
+                            Row{certificate, "127.0.0.1", Failure::other_host},
+                            Row{"/dev/null", "localhost", Failure::unknown_authority}}) {
         CAPTURE(row.trusted);
         CAPTURE(row.host);
         ::setenv("SSL_CERT_FILE", row.trusted.c_str(), 1);
@@ -433,14 +449,39 @@ TEST_CASE("a server must have a trusted certificate for the host of the URL") {
         receive(socket);
         send_text(socket, "HTTP/1.1 400 Bad Request\r\n\r\n");
     });
-    CHECK(call(server.request("https")).failure == Failure::untrusted);
+    CHECK(call(server.request("https")).failure == Failure::no_tls);
+}
+
+TEST_CASE("an expired certificate is named as the cause") {
+    const auto call = each_client();
+    const TLSServer tls;
+    tls.expire();
+    const Variable trust("SSL_CERT_FILE", tls.certificate());
+    const OneServer server(tls.answering());
+    CHECK(call(server.request("https", "localhost")).failure == Failure::expired);
+}
+
+TEST_CASE("the authorities are read once, and again after their file has changed") {
+    const auto call = each_client();
+    const TLSServer tls;
+    const Variable trust("SSL_CERT_FILE", tls.certificate());
+    const OneServer server(tls.answering(), 3);
+    const WebRequest request = server.request("https", "localhost");
+    CHECK(call(request).status == 200);
+    const auto written = std::filesystem::last_write_time(tls.certificate());
+    std::filesystem::resize_file(tls.certificate(), 0);
+    std::filesystem::last_write_time(tls.certificate(), written);
+    CHECK(call(request).status == 200);
+    std::filesystem::last_write_time(tls.certificate(), written + std::chrono::seconds(1));
+    CHECK(call(request).failure == Failure::unknown_authority);
 }
 
 TEST_CASE("a closed port and an unknown name are failures") {
+    const auto call = each_client();
     WebRequest request = OneServer(wait_for_end).request();
-    CHECK(call_web(request).failure == Failure::unreachable);
+    CHECK(call(request).failure == Failure::unreachable);
     request.url = WebURL::parse("http://a..b/");
-    CHECK(call_web(request).failure == Failure::not_found);
+    CHECK(call(request).failure == Failure::not_found);
 }
 
 TEST_CASE("a URL has a host, a port and a target") {
@@ -503,6 +544,15 @@ struct SilentPort {
         ::freeaddrinfo(found);
     }
 };
+
+TEST_CASE("a trusted server that takes no connection in time cannot be reached") {
+    const OneServer other(wait_for_end);
+    WebRequest request = other.request("http", "127.0.0.2");
+    request.time_limit_ms = 500;
+    const SilentPort silent("127.0.0.2", request.url.port);
+    REQUIRE(silent.exists);
+    CHECK(call_trusted_server(request).failure == Failure::unreachable);
+}
 
 TEST_CASE("silent IPv6 addresses do not keep a request from the IPv4 address") {
     const OneServer server(answering("HTTP/1.1 201 Created\r\n\r\n"));

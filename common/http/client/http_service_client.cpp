@@ -1,7 +1,5 @@
 #include "common/http/client/http_service_client.h"
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/epoll.h>
 
 #include <algorithm>
@@ -19,8 +17,6 @@ namespace {
 
 constexpr std::size_t read_bytes = 64 * 1024;
 constexpr std::int64_t idle_check_ms = 5'000;
-// The time for an address of a name that has further ones (RFC 8305, section 5).
-constexpr std::int64_t next_address_ms = 200;
 
 bool is_event_stream(std::string_view type) {
     return type.starts_with("text/event-stream");
@@ -39,15 +35,6 @@ bool is_long(const ResponseParser& parser) {
     return parser.body_bytes() + parser.body_left_bytes() > limits::response_piece_bytes;
 }
 
-sockaddr_storage with_port(sockaddr_storage address, std::uint16_t port) {
-    if (address.ss_family == AF_INET6) {
-        reinterpret_cast<sockaddr_in6&>(address).sin6_port = htons(port);
-    } else {
-        reinterpret_cast<sockaddr_in&>(address).sin_port = htons(port);
-    }
-    return address;
-}
-
 }  // namespace
 
 ClientConnection::ClientConnection(EventLoop& loop, Released released)
@@ -59,56 +46,29 @@ ClientConnection::~ClientConnection() {
 
 void ClientConnection::connect(NameCache::Addresses addresses, const ServiceURL& url,
                                ClusterTLS* tls) {
-    untried_ = std::move(addresses);
     url_ = url;
-    offered_tls_ = tls;
-    try_next_address();
-}
-
-// Leaves no socket if all remaining addresses fail at once.
-void ClientConnection::try_next_address() {
-    close_socket();
-    while (!socket_.valid() && !untried_.empty()) {
-        address_ = untried_.front();
-        untried_.erase(untried_.begin());
-        tls_ = is_localhost(address_text(address_.storage)) ? nullptr : offered_tls_;
-        const bool has_tls = tls_ != nullptr && tls_->mode() != TLSMode::off;
-        session_ = has_tls ? tls_->client_session() : nullptr;
-        open_socket();
-    }
-}
-
-void ClientConnection::connect_failed() {
-    try_next_address();
-    if (!socket_.valid()) fail(ServiceFailure::unreachable);
+    open_socket(std::move(addresses), tls);
 }
 
 void ClientConnection::connect_as_stranger(const ClientConnection& failed) {
-    address_ = failed.address_;
     url_ = failed.url_;
     tls_ = failed.tls_;
     is_stranger_ = true;
-    open_socket();
+    open_socket({failed.address_}, nullptr);
 }
 
-void ClientConnection::open_socket() {
-    socket_ = FileDescriptor(
-        ::socket(address_.storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-    if (!socket_.valid()) return;  // exchange() will fail
-    const int on = 1;
-    ::setsockopt(socket_.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-    const sockaddr_storage peer = with_port(address_.storage, url_.port);
-    const int result =
-        ::connect(socket_.get(), reinterpret_cast<const sockaddr*>(&peer), address_.size);
-    if (result != 0 && errno != EINPROGRESS) {
-        socket_.reset();
-        return;
-    }
+void ClientConnection::open_socket(NameCache::Addresses addresses, ClusterTLS* offered_tls) {
     state_ = State::connecting;
-    connect_timer_ =
-        loop_.call_after_ms(untried_.empty() ? limits::connect_timeout_ms : next_address_ms,
-                            [this] { connect_failed(); });
-    watch();
+    race_ = std::make_unique<AddressRace>(
+        loop_, std::move(addresses), url_.port, limits::connect_timeout_ms,
+        [this, offered_tls](FileDescriptor socket, const ResolvedAddress& address) {
+            const auto self = shared_from_this();
+            race_ = nullptr;
+            if (!socket.valid()) return fail(ServiceFailure::unreachable);
+            socket_ = std::move(socket);
+            address_ = address;
+            connected(offered_tls);
+        });
 }
 
 void ClientConnection::exchange(std::string bytes, bool head_request, bool takes_stream,
@@ -119,24 +79,22 @@ void ClientConnection::exchange(std::string bytes, bool head_request, bool takes
     parser_ = ResponseParser(head_request);
     sent_any_ = false;
     request_ = std::move(bytes);
-    if (!socket_.valid()) {
-        loop_.post([self] { self->fail(ServiceFailure::unreachable); });  // not within this call
-        return;
-    }
     if (state_ != State::connecting) send_request();
 }
 
-void ClientConnection::connected() {
-    loop_.cancel(connect_timer_);
-    untried_.clear();
+void ClientConnection::connected(ClusterTLS* offered_tls) {
+    if (offered_tls != nullptr && !is_localhost(address_text(address_.storage))) {
+        tls_ = offered_tls;
+        if (tls_->mode() != TLSMode::off) session_ = tls_->client_session();
+    }
     if (session_ == nullptr) {
         if (tls_ != nullptr) plain_note_ = tls_->note_plain(url_.authority());
         send_request();
         return;
     }
     state_ = State::handshaking;
-    connect_timer_ = loop_.call_after_ms(limits::handshake_timeout_ms,
-                                         [this] { fail(ServiceFailure::unreachable); });
+    handshake_timer_ = loop_.call_after_ms(limits::handshake_timeout_ms,
+                                           [this] { fail(ServiceFailure::unreachable); });
     continue_handshake({});
 }
 
@@ -146,8 +104,7 @@ void ClientConnection::continue_handshake(std::string_view bytes) {
     if (session_->state() == TLSSession::State::no_tls && tls_->mode() == TLSMode::prefer) {
         close_socket();
         session_ = nullptr;
-        open_socket();
-        if (!socket_.valid()) fail(ServiceFailure::unreachable);
+        open_socket({address_}, nullptr);
         return;
     }
     if (has_data || session_->has_failed()) {
@@ -156,7 +113,7 @@ void ClientConnection::continue_handshake(std::string_view bytes) {
     }
     output_.push(std::make_shared<const std::string>(session_->take_output()));
     if (session_->state() == TLSSession::State::established) {
-        loop_.cancel(connect_timer_);
+        loop_.cancel(handshake_timer_);
         send_request();
         return;
     }
@@ -176,27 +133,15 @@ void ClientConnection::send_request() {
 void ClientConnection::watch() {
     if (!socket_.valid()) return;
     std::uint32_t events = 0;
-    if (state_ == State::connecting) {
-        events = EPOLLOUT;
-    } else {
-        if (!paused_) events |= EPOLLIN;
-        if (!output_.empty()) events |= EPOLLOUT;
-    }
+    if (!paused_) events |= EPOLLIN;
+    if (!output_.empty()) events |= EPOLLOUT;
     watch_.want(socket_.get(), events);
 }
 
 void ClientConnection::on_io(std::uint32_t events) {
     const auto self = shared_from_this();
-    if (state_ == State::connecting) {
-        int error = 0;
-        socklen_t size = sizeof error;
-        ::getsockopt(socket_.get(), SOL_SOCKET, SO_ERROR, &error, &size);
-        return error == 0 ? connected() : connect_failed();
-    }
     if ((events & EPOLLOUT) != 0) flush();
-    // After a fallback to plain, the events belong to the previous socket.
-    const bool is_open = socket_.valid() && state_ != State::connecting;
-    if (is_open && (events & (EPOLLIN | EPOLLHUP | EPOLLERR)) != 0) receive();
+    if (socket_.valid() && (events & (EPOLLIN | EPOLLHUP | EPOLLERR)) != 0) receive();
     watch();
 }
 
@@ -373,7 +318,7 @@ void ClientConnection::abort() {
 void ClientConnection::release(bool reusable) {
     if (state_ == State::closed && !socket_.valid() && !released_) return;
     const auto self = shared_from_this();
-    loop_.cancel(connect_timer_);
+    loop_.cancel(handshake_timer_);
     if (reusable) {
         state_ = State::idle;
         idle_since_us_ = loop_.now_us();
@@ -388,7 +333,8 @@ void ClientConnection::release(bool reusable) {
 }
 
 void ClientConnection::close_socket() {
-    loop_.cancel(connect_timer_);
+    loop_.cancel(handshake_timer_);
+    race_ = nullptr;
     state_ = State::closed;
     watch_.stop();
     socket_.reset();

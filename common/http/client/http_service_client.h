@@ -9,6 +9,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "common/http/client/address_race.h"
 #include "common/http/client/name_cache.h"
 #include "common/http/client/service_client.h"
 #include "common/http/output_queue.h"
@@ -38,7 +39,7 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
     ClientConnection(EventLoop& loop, Released released);
     ~ClientConnection() override;
 
-    // Starts to connect to the port of `url`, at one address after the other until one accepts.
+    // Starts to connect to the port of `url`, at the first of the addresses that accepts.
     // exchange() may be called immediately. `tls` is borrowed; null: the connection is plain.
     void connect(NameCache::Addresses addresses, const ServiceURL& url, ClusterTLS* tls = nullptr);
     // Starts to connect without TLS to the peer that has refused the key of `failed`.
@@ -67,10 +68,9 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
         closed
     };
 
-    void try_next_address();
-    void connect_failed();
-    void open_socket();
-    void connected();
+    // With `offered_tls`, the address that accepts decides whether there is a handshake.
+    void open_socket(NameCache::Addresses addresses, ClusterTLS* offered_tls);
+    void connected(ClusterTLS* offered_tls);
     void continue_handshake(std::string_view bytes);
     void send_request();
     void flush();
@@ -93,12 +93,11 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
     FileDescriptor socket_;
     IOWatch watch_;
     State state_ = State::closed;
-    TimerId connect_timer_;  // also limits the handshake
+    std::unique_ptr<AddressRace> race_;  // while it connects
+    TimerId handshake_timer_;
 
     ResolvedAddress address_;
-    NameCache::Addresses untried_;
     ServiceURL url_;
-    ClusterTLS* offered_tls_ = nullptr;
     ClusterTLS* tls_ = nullptr;            // null for an address of this machine
     std::unique_ptr<TLSSession> session_;  // null: the connection is plain
     std::shared_ptr<void> plain_note_;

@@ -44,11 +44,10 @@ std::string message_in(const nlohmann::json& error, const std::string& key) {
 
 bool may_have_arrived(const WebResponse& response) {
     using Failure = WebResponse::Failure;
-    for (const Failure early :
-         {Failure::not_found, Failure::unreachable, Failure::untrusted, Failure::proxy}) {
+    for (const Failure early : {Failure::not_found, Failure::unreachable, Failure::proxy}) {
         if (response.failure == early) return false;
     }
-    return response.status != 429;
+    return !is_failed_handshake(response.failure) && response.status != 429;
 }
 
 }  // namespace

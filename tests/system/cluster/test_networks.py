@@ -22,11 +22,13 @@ from harness.gavel_process import CLUSTER_TOKEN, GavelProcess
 from harness.health import problems_of, wait_verdict
 from harness.http_client import HOST, Answer
 from harness.name_server import NameServer
-from harness.network import NODE_PORT, SUBNET, NamespaceNetwork
+from harness.network import IPV6_PREFIX, NODE_PORT, SUBNET, NamespaceNetwork
+from harness.participant import Participant, add_participant
 from harness.postgres import PostgresServer
 from harness.program import extended, main
 from harness.raft_cluster import ELECTION_MS, RaftCluster, RaftNode
 from harness.remote_machines import AUCTION_PORT, RemoteMachine, RemoteMachinesTest
+from harness.slow_link import slow_link
 from harness.waiting import limit_s, wait_for, wait_until
 
 NO_NAMESPACES = NamespaceNetwork.why_not()
@@ -189,6 +191,28 @@ class IPv6(NetworkTest):
         self.names.addresses["first"] = [ipv6, first.host]
         second = self.started(2, JOIN=f"http://first:{AUCTION_PORT}")
         self.assertEqual(self.member_urls(first)[1], second.url)
+
+    def test_a_distant_machine_joins_a_name_with_both_kinds_of_address(self):
+        ipv6, _ = self.dual_stack(1, 2)
+        first = self.started(1)
+        self.names.addresses["first"] = [ipv6, first.host]
+        with slow_link(2, round_trip_s=0.23):
+            second = self.started(2, JOIN=f"http://first:{AUCTION_PORT}")
+            self.assertEqual(self.member_urls(first)[1], second.url)
+
+    def test_a_participant_is_reached_past_silent_addresses_and_without_the_name_server(self):
+        self.dual_stack()
+        fraud = Participant()
+        self.addCleanup(fraud.close)
+        self.names.addresses["fraud.lan"] = [f"{IPV6_PREFIX}200", f"{SUBNET}.200", HOST]
+        gavel = self.platform(coordinators=1)
+        add_participant(gavel, "fraud=" + fraud.url.replace(HOST, "fraud.lan"))
+        gavel.create()
+        self.names.fails = True
+        wait_for(lambda: "cannot resolve the name fraud.lan" in
+                 gavel.processes["coordinator_1"].log(), 20, "its addresses have expired")
+        gavel.create()
+        self.assertEqual(len(fraud.votes()), 2)
 
     @extended
     @unittest.skipUnless(PostgresServer.is_installed(), "the package postgresql is not installed")
