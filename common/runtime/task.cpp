@@ -1,8 +1,20 @@
 #include "common/runtime/task.h"
 
+#include "common/runtime/unreadable_json.h"
 #include "common/runtime/worker.h"
 
 namespace gavel {
+namespace {
+
+void report_error_of(const TaskState& ended) {
+    try {
+        ended.rethrow_error();
+    } catch (...) {
+        stop_unreadable_json("a background task");
+    }
+}
+
+}  // namespace
 
 void TaskState::wait_for(TaskState& step) {
     if (step.is_abandoned) {
@@ -105,7 +117,7 @@ Tasks::~Tasks() {
 
 void Tasks::add(Task<> task) {
     TaskState& state = *task.state_;
-    if (state.has_ended || state.is_abandoned) return state.rethrow_error();
+    if (state.has_ended || state.is_abandoned) return report_error_of(state);
     const std::uint64_t number = ++last_number_;
     state.on_end = [this, number] { remove(number); };
     tasks_.emplace(number, std::move(task));
@@ -120,7 +132,7 @@ void Tasks::clear() {
 
 void Tasks::remove(std::uint64_t number) {
     const auto removed = tasks_.extract(number);
-    removed.mapped().state_->rethrow_error();
+    report_error_of(*removed.mapped().state_);
 }
 
 Task<> pause_ms(Scheduler& loop, std::int64_t delay_ms) {

@@ -195,7 +195,7 @@ Task<T> ready(T value) {
 
 // Owns tasks that nobody awaits, until they end. Its destructor destroys the suspended ones, so it
 // is the last member of its owner. An exception of a task is thrown at the code that has resumed
-// it, like that of a callback.
+// it, like that of a callback, unless it is one of the JSON library (unreadable_json.h).
 class Tasks {
   public:
     Tasks();

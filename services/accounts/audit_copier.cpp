@@ -2,6 +2,7 @@
 
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
+#include "common/http/client/json_response.h"
 #include "services/contract/store_tasks.h"
 
 namespace gavel::accounts {
@@ -27,13 +28,13 @@ Task<> AuditCopier::copy_all() {
 Task<bool> AuditCopier::copy_page(std::string machine, ServiceClient* client) {
     const std::string target = "/audit/rows?after=" + std::to_string(copied_[machine]);
     const ServiceResult result = co_await client->call(by_house("GET", target));
-    const bool has_answered = result.ok() && result.response.status == 200;
-    const auto page = has_answered ? try_parse_json(result.response.body) : nlohmann::json();
-    if (!page.is_object()) co_return false;
+    const auto last = read_json_member(result, "last", std::uint64_t{0});
+    if (!last) co_return false;
+    const auto page = parse_json(result.response.body);
     const auto adding =
         run_on(disk_, [page](AccountsStore& store) { return store.add_copied_rows(page); });
     const auto added = co_await adding;
-    if (added.ok()) copied_[machine] = page.value("last", std::uint64_t{0});
+    if (added.ok()) copied_[machine] = *last;
     co_return added.value >= limits::copied_audit_rows;
 }
 

@@ -9,6 +9,7 @@
 
 #include "common/http/client/service_client.h"
 #include "common/runtime/task.h"
+#include "common/runtime/unreadable_json.h"
 #include "services/accounts/records/accounts_store.h"
 
 namespace gavel::accounts {
@@ -25,7 +26,9 @@ class AuditCopier {
     AuditCopier(Scheduler& loop, AccountsDisk& disk, Machines machines)
         : loop_(loop), disk_(disk), machines_(std::move(machines)) {}
 
-    void start() { tasks_.add(copy_all()); }
+    void start() {
+        tasks_.add(keep_running(&loop_, [this] { return copy_all(); }));
+    }
 
   private:
     Task<> copy_all();

@@ -7,6 +7,7 @@
 
 #include "common/http/headers.h"
 #include "common/http/tracing/trace.h"
+#include "common/runtime/unreadable_json.h"
 #include "services/contract/limits.h"
 #include "services/gateway/requests/answer_links.h"
 
@@ -112,7 +113,7 @@ void GatewayService::start() {
     activity_.start();
     setup_sessions_.start();
     if (clients_.accounts != nullptr) operator_link_.offer();
-    tasks_.add(watch_bidding());
+    tasks_.add(keep_running(&loop_, [this] { return watch_bidding(); }));
 }
 
 Task<> GatewayService::watch_bidding() {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/base/json.h"
+#include "common/http/client/json_response.h"
 #include "common/logging/logging.h"
 #include "services/auction/api/auction_handler.h"
 #include "services/node/older_releases.h"
@@ -21,6 +22,17 @@ constexpr std::int64_t reported_difference_us = 1'000'000;
 void follow_time_of(const nlohmann::json& other_node, LogClock& time) {
     time.follow(other_node.value("log_time_us", std::int64_t{0}));
     time.set_disputed_unix_us(other_node.value("disputed_us", std::int64_t{0}));
+}
+
+// The members of a response are used one after the other, so all their types are checked first.
+bool is_readable_clock(const nlohmann::json& answer) {
+    for (const char* name : {"rules_version", "agreed_rules_version", "wall_clock_us",
+                             "log_time_us", "disputed_us", "served_us", "gateway_served_us"}) {
+        if (!answer.value(name, nlohmann::json(0)).is_number_integer()) return false;
+    }
+    return answer.value("requires_accounts", nlohmann::json(false)).is_boolean() &&
+           answer.value("requires_tokens", nlohmann::json(false)).is_boolean() &&
+           answer.contains("wall_clock_us");
 }
 
 void add_served(nlohmann::json& message, const auction::ServedTimes& served) {
@@ -115,9 +127,8 @@ void ClusterAgreement::count_answer(Round& round) {
 
 void ClusterAgreement::read_clock(LogNode::Id node, std::int64_t sent_us,
                                   const ServiceResult& result) {
-    if (!result.ok() || result.response.status != 200) return;
-    const auto answer = try_parse_json(result.response.body);
-    if (!answer.is_object()) return;
+    if (!read_json(result, is_readable_clock).value_or(false)) return;
+    const auto answer = parse_json(result.response.body);
     const auto format = answer.value("rules_version", std::uint8_t{0});
     if (is_older_format(format)) return refuse_older(node);
     const std::int64_t error_us = (host_.loop().now_us() - sent_us) / 2;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/base/json.h"
+#include "common/http/client/json_response.h"
 #include "common/logging/logging.h"
 #include "services/auction/book/command.h"
 
@@ -29,9 +30,7 @@ Task<std::uint8_t> ask_for_format(Host* host, ServiceClient* node) {
     ServiceRequest request{"POST", "/clock", json_text(guess)};
     request.timeout_ms = format_timeout_ms;
     const ServiceResult result = co_await node->call(std::move(request));
-    if (!result.ok() || result.response.status != 200) co_return 0;
-    const auto answer = try_parse_json(result.response.body);
-    co_return answer.is_object() ? answer.value("rules_version", std::uint8_t{0}) : 0;
+    co_return read_json_member(result, "rules_version", std::uint8_t{0}).value_or(0);
 }
 
 bool is_older_format(std::uint8_t format) {

@@ -5,6 +5,7 @@
 
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
+#include "common/http/client/json_response.h"
 #include "common/logging/logging.h"
 #include "services/contract/account.h"
 #include "services/contract/input.h"
@@ -36,7 +37,7 @@ MailAttempt attempt_of(const ServiceResult& result, const nlohmann::json& answer
             : name == "postponed" ? Result::postponed
                                   : Result::failed,
             text_member(answer, "reason"), text_member(answer, "served"),
-            answer.value("retry_after_us", std::int64_t{0})};
+            read_json_member(result, "retry_after_us", std::int64_t{0}).value_or(0)};
 }
 
 nlohmann::json json_of(const PendingMail::Item& item) {
@@ -138,12 +139,13 @@ void MailCourier::note(const PendingMail& mail, const ServiceResult& result) {
     }
     const std::int64_t first_notice = mail.items.front().notice_id;
     if (!has_failed) under_way_.erase(first_notice);
-    if (answer.value("under_way", false)) {
+    if (answer["under_way"] == true) {
         if (under_way_.size() >= limits::max_remembered_deliveries) under_way_.clear();
         under_way_[first_notice] = mail;
     }
     if (has_failed) {
-        paused_until_us_ = parts_.host.loop().now_us() + answer.value("pause_us", courier_pause_us);
+        const auto pause_us = read_json_member(result, "pause_us", courier_pause_us);
+        paused_until_us_ = parts_.host.loop().now_us() + pause_us.value_or(courier_pause_us);
     }
     attempted_.push_back({mail, attempt, parts_.host.wall_clock_us()});
     if (--open_calls_ == 0) return tasks_.add(record_attempts());

@@ -318,9 +318,11 @@ Task<> WebhookRegistry::set(std::int64_t id, std::string value, When when) {
                                  ? push_outbox_setting
                                  : std::string(setting_prefix) + std::to_string(id);
     const json change{{"value", value}, {"when", when == When::is_new ? "new" : "exists"}};
-    const json answer =
+    json answer =
         try_parse_json(co_await send(by_house("PUT", "/settings/" + name, json_text(change))));
-    if (answer.is_object()) written_index_ = answer.value("settings_index", std::uint64_t{0});
+    if (answer.is_object() && answer["settings_index"].is_number_unsigned()) {
+        written_index_ = answer["settings_index"];
+    }
 }
 
 Task<> WebhookRegistry::begin_timed_numbers() {

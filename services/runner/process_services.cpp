@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/logging/logging.h"
+#include "common/runtime/unreadable_json.h"
 #include "services/gateway/backend/presence.h"
 #include "services/importers/release_0_1/log.h"
 #include "services/importers/release_0_1/raft_messages.h"
@@ -241,7 +242,8 @@ void Process::make_gateway() {
     }
     log_access();
     gateway_->start();
-    tasks_.add(gateway::report_presence(&loop_, &auctions_client()));
+    tasks_.add(keep_running(&loop_,
+                            std::bind_front(gateway::report_presence, &loop_, &auctions_client())));
     if (setup_parts_) gateway_->watch_health();
 }
 

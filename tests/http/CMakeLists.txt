@@ -9,7 +9,7 @@ gavel_unit_test(http_test CONCURRENT
     service_client_test.cpp http_service_client_test.cpp cluster_service_client_test.cpp
     batching_test.cpp tls_session_test.cpp tls_connection_test.cpp trace_test.cpp
     preferences_test.cpp request_tasks_test.cpp cluster_view_test.cpp name_cache_test.cpp
-    address_race_test.cpp
+    address_race_test.cpp unreadable_response_test.cpp
   LINKS gavel_http_client gavel_http_server PkgConfig::cpp_httplib)
 if(GAVEL_SANITIZE)
   target_compile_definitions(http_test PRIVATE GAVEL_SANITIZED)

@@ -63,7 +63,7 @@ if(NOT GAVEL_SANITIZE)
   foreach(name access backup cluster_script evening hung_disk mails networks off_site off_site_faults outdated_data
                package participants postgres postgres_restore postgres_settings publish raft_crashes raft_disks raft_members
                raft_partitions repetitions replaced_data restore_wait returning_machines scheduled_backups setup
-               tls two_phase two_servers)
+               tls two_phase two_servers wrong_responses)
     set_property(TEST system_${name} APPEND PROPERTY ENVIRONMENT GAVEL_TEST_PART=main)
     gavel_system_test(${name} SUFFIX _extended ENVIRONMENT GAVEL_TEST_PART=extended)
   endforeach()

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "common/http/tracing/trace.h"
+#include "common/logging/logging.h"
+#include "common/runtime/unreadable_json.h"
 
 namespace gavel {
 
@@ -63,6 +65,20 @@ bool continue_trace(ServiceRequest& request, ServiceClient::Callback& callback) 
         next(std::move(result));
     };
     return true;
+}
+
+void PendingCall::finish(ServiceResult&& result) {
+    if (finished()) return;
+    deadlines_->drop(*this);
+    const auto callback = std::exchange(callback_, nullptr);
+    try {
+        callback(std::move(result));
+    } catch (const HTTPError& refusal) {
+        service_logger("gavel")->error("the reader of a response has failed with status {}",
+                                       refusal.status());
+    } catch (...) {
+        stop_unreadable_json("the reader of a response");
+    }
 }
 
 namespace {

@@ -101,13 +101,10 @@ class PendingCall : public Deadlines::Entry {
     }
 
     bool finished() const { return !callback_; }
-    // Ignored after the first call. The callback may destroy this.
-    void finish(ServiceResult&& result) {
-        if (finished()) return;
-        deadlines_->drop(*this);
-        const auto callback = std::exchange(callback_, nullptr);
-        callback(std::move(result));
-    }
+    // Ignored after the first call. The callback may destroy this. If it throws because it cannot
+    // read the response, or throws the other service's refusal, that is logged and ends only the
+    // callback. A client that waits then gets status 500 from its Responder.
+    void finish(ServiceResult&& result);
     void passed() override { finish({ServiceFailure::timed_out, {}}); }
 
   private:

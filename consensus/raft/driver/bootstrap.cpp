@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/json.h"
+#include "common/http/client/json_response.h"
 #include "common/logging/logging.h"
 #include "consensus/raft/driver/peer_links.h"
 
@@ -41,7 +42,11 @@ bool is_other_process(const nlohmann::json& one, const nlohmann::json& other) {
     const auto differs = [&](const char* name) {
         return one.value(name, nlohmann::json()) != other.value(name, nlohmann::json());
     };
-    return one.is_object() && other.is_object() && !differs("disk_id") && differs("run_id");
+    // The caller may end because of this, so a `run_id` that cannot be read proves nothing.
+    const auto is_readable = [](const nlohmann::json& process) {
+        return process.is_object() && process.value("run_id", nlohmann::json()).is_string();
+    };
+    return is_readable(one) && is_readable(other) && !differs("disk_id") && differs("run_id");
 }
 
 nlohmann::json members_to_json(const Membership& membership) {
@@ -231,10 +236,15 @@ void Joining::answered(const ServiceResult& result) {
         return;
     }
     const int status = result.response.status;
-    const auto body = try_parse_json(result.response.body);
+    const auto place = read_json(result, [](const nlohmann::json& body) {
+        return Place{
+            body.at("node_id").get<NodeId>(), body.at("cluster_id").get<std::string>(), {}};
+    });
     const std::string error = error_in(result.response);
-    if (status == 200 && body.is_object() && body.contains("node_id")) {
-        placed_({body["node_id"].get<NodeId>(), body.value("cluster_id", ""), {}});
+    if (place) {
+        placed_(*place);
+    } else if (status == 200) {
+        ask_again("the response from " + url + " cannot be read; check the port in JOIN");
     } else if (status >= 500) {
         ask_again("the node at " + url + " cannot add this node: " + error);
     } else if (status == 404 || status == 405 || error.empty()) {

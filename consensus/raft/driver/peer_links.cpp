@@ -107,8 +107,8 @@ ServiceRequest request_to_node(std::string target, std::string body, Headers cal
 }
 
 std::string error_in(const Response& response) {
-    const auto body = try_parse_json(response.body);
-    return body.is_object() ? body.value("error", "") : "";
+    auto body = try_parse_json(response.body);
+    return body.is_object() && body["error"].is_string() ? body["error"].get<std::string>() : "";
 }
 
 PeerLinks::PeerLinks(Scheduler& scheduler, const Options& options, MakeClient make_client)

@@ -5,6 +5,7 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/http/client/forwarding.h"
+#include "common/http/client/json_response.h"
 #include "common/http/headers.h"
 #include "common/http/json_request.h"
 #include "common/logging/logging.h"
@@ -36,6 +37,15 @@ Response refusal_of_copy(NodeId id, const std::string& url) {
                  ", which still runs at " + url +
                  "; to add this machine to the cluster, start it with JOIN and an empty data "
                  "folder");
+}
+
+// True for the greeting of a node in which a member that decides about its joining is unusable.
+bool is_damaged_greeting(const nlohmann::json& greeting) {
+    using nlohmann::json;
+    if (!greeting.contains("node_id")) return false;
+    return !greeting.value("disk_id", json()).is_string() ||
+           !greeting.value("run_id", json("")).is_string() ||
+           !greeting.value("version", json(0)).is_number();
 }
 
 // The same proposal will be accepted soon.
@@ -141,9 +151,8 @@ void RaftHandler::hello(const JSONRequest& request, const Responder& respond) {
 
 std::string RaftHandler::refusal_of_version(const ServiceResult& greeted,
                                             const std::string& name) const {
-    if (!greeted.ok() || greeted.response.status != 200) return "";
-    const auto answer = try_parse_json(greeted.response.body);
-    std::string why = answer.is_object() ? node_.refusal_of_version(answer, name) : "";
+    const auto refusal = [&](const auto& answer) { return node_.refusal_of_version(answer, name); };
+    std::string why = read_json(greeted, refusal).value_or("");
     if (!why.empty()) service_logger("raft")->error("{}", why);
     return why;
 }
@@ -255,8 +264,10 @@ void RaftHandler::call_back(const JoinRequest& request, const Responder& respond
         hello_request(node_.identity(), node_.caller_headers()),
         lifetime_.guard([this, request, respond](const ServiceResult& result) {
             const auto answer = try_parse_json(result.response.body);
-            if (!result.ok() || !answer.is_object() ||
-                answer.value("disk_id", "") != request.disk_id) {
+            if (is_damaged_greeting(answer)) {
+                return respond(JSONResponse::unavailable("its greeting cannot be read"));
+            }
+            if (read_json_member(result, "disk_id", std::string()) != request.disk_id) {
                 respond(JSONResponse::error(
                     409, "it cannot be called back at " + request.url +
                              "; start it with BIND_ADDRESS=0.0.0.0, and with ADVERTISE_URL set to "

@@ -9,6 +9,7 @@
 #include "common/base/utf8.h"
 #include "common/http/client/cluster_service_client.h"
 #include "common/http/client/forwarding.h"
+#include "common/http/client/json_response.h"
 #include "common/http/headers.h"
 #include "common/http/json_request.h"
 #include "common/http/tracing/trace.h"
@@ -46,10 +47,10 @@ json small_object(const Response& response) {
     return object.is_object() ? object : json::object();
 }
 
-const char* decision_of(const Response& record) {
+const char* decision_of(const ServiceResult& record) {
     // The log lacks a transaction before its commit, and again when the decision is forgotten.
-    if (record.status == 404) return "unknown";
-    const auto state = try_parse_json(record.body).value("state", "");
+    if (record.response.status == 404) return "unknown";
+    const auto state = read_json_member(record, "state", std::string());
     return state == "COMMIT" ? "commit" : state == "ABORT" ? "abort" : "pending";
 }
 
@@ -231,7 +232,7 @@ void CoordinatorService::inquire(const JSONRequest& request, const Responder& re
         if (!result.ok() || (status != 200 && status != 404)) {
             respond(JSONResponse::unavailable("the record cannot be read now, try again"));
         } else {
-            respond(JSONResponse(200, {{"decision", decision_of(result.response)}}));
+            respond(JSONResponse(200, {{"decision", decision_of(result)}}));
         }
     });
 }
@@ -666,6 +667,11 @@ std::optional<Message> CoordinatorService::read_answer(const Message& sent, Resp
         return answer_to(sent, MessageType::vote_commit);
     }
     if (is_vote) {
+        // A vote that cannot be read must not reach the client as the success of its request.
+        const json body = response.status == 200 ? try_parse_json(response.body) : json();
+        if (is_record_owner && (body.contains("vote") || body.contains("ballot"))) {
+            return std::nullopt;
+        }
         Message refusal = answer_to(sent, MessageType::vote_abort);
         refusal.reason = text_in(small_object(response), "error");
         // Another coordinator may get the vote.

@@ -40,9 +40,13 @@ Task<> OperatorLink::run() {
                 made = Offer{"cannot sign in until all services have the same CLUSTER_TOKEN"};
             }
         } catch (const json::exception&) {
-            service_logger("gavel")->error(
-                "no link for an operator, since the auction service answers {}", last_status_);
-            co_return;
+            // The search begins again after a page that cannot be read or has a wrong `next`, which
+            // causes status 400. Any other refusal is final.
+            if (last_status_ > 400) {
+                service_logger("gavel")->error(
+                    "no link for an operator, since the auction service answers {}", last_status_);
+                co_return;
+            }
         }
         if (!made) co_await pause_ms(options_.host.loop(), search_again_ms);
     }
@@ -58,7 +62,7 @@ Task<json> OperatorLink::find_operator() {
         const std::string target = "/accounts?level=linearizable&after=" + std::to_string(after) +
                                    "&limit=" + std::to_string(limits::max_account_page);
         const json page = co_await ask(by_house("GET", target));
-        const json& accounts = page.at("accounts");
+        const auto& accounts = page.at("accounts").get_ref<const json::array_t&>();
         const json& next = page.at("next");
         const auto first = std::find_if(accounts.begin(), accounts.end(), is_operator);
         if (first != accounts.end()) co_return first->at("number");

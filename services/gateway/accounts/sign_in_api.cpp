@@ -85,7 +85,7 @@ Task<Response> SignInAPI::describe_caller(JSONRequest request) {
         secret_bids = co_await parts_.lookup.find_maximums(request);
     }
     std::string target = "/sign_in";
-    if (!account.is_null()) target += "?account=" + json_text(account["number"]);
+    if (!account.is_null()) target += "?account=" + json_text(account.at("number"));
     json ways = co_await parts_.people.try_to_read(request, target);
     if (ways.is_null()) ways = json::object();
     if (!account.is_null()) {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/json.h"
+#include "common/http/client/json_response.h"
 
 namespace gavel::gateway {
 
@@ -17,9 +17,8 @@ Task<> report_presence(Scheduler* loop, ServiceClient* auctions) {
         const ServiceResult result = co_await auctions->call(std::move(request));
         std::int64_t next_ms = pause_after_failure_ms;
         if (result.ok() && result.response.status < 500) {
-            const auto answer = try_parse_json(result.response.body);
             next_ms =
-                answer.is_object() ? answer.value("next_ms", longest_pause_ms) : longest_pause_ms;
+                read_json_member(result, "next_ms", longest_pause_ms).value_or(longest_pause_ms);
         }
         co_await pause_ms(*loop, std::clamp<std::int64_t>(next_ms, 1, longest_pause_ms));
     }

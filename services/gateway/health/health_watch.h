@@ -11,6 +11,7 @@
 #include "common/http/client/service_client.h"
 #include "common/metrics/metrics_page.h"
 #include "common/runtime/task.h"
+#include "common/runtime/unreadable_json.h"
 #include "services/gateway/backend/bid_failures.h"
 #include "services/gateway/health/health_events.h"
 #include "services/gateway/health/status.h"
@@ -45,7 +46,9 @@ class HealthWatch {
     explicit HealthWatch(Parts parts);
 
     // Also runs rounds while nobody asks, for the metric, the events and the mails about problems.
-    void keep_watching() { tasks_.add(watch()); }
+    void keep_watching() {
+        tasks_.add(keep_running(&parts_.host.loop(), [this] { return watch(); }));
+    }
     // A current verdict.
     Task<Verdict> read();
     // The body of GET /api/cluster. REQUIRES: the caller has not suspended since it awaited read()

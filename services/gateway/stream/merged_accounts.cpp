@@ -5,6 +5,7 @@
 
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
+#include "common/http/client/json_response.h"
 
 namespace gavel::gateway {
 
@@ -20,13 +21,14 @@ void MergedAccounts::read(ServiceClient& auctions, std::function<void()> then) {
     if (std::exchange(is_reading_, true)) return;
     const auto take = [this, then = std::move(then)](const ServiceResult& result) {
         is_reading_ = false;
-        if (!result.ok() || result.response.status != 200) return;
-        const nlohmann::json answer = try_parse_json(result.response.body);
-        if (!answer.contains("merges")) return;
+        const auto merges = read_json(result, [](const nlohmann::json& body) {
+            return body.at("merges").get<std::vector<std::pair<AccountNumber, AccountNumber>>>();
+        });
+        if (!merges) return;
         clear();
-        for (const auto& pair : answer["merges"]) {
-            holders_[pair.at(0)] = pair.at(1);
-            merged_[pair.at(1)].push_back(pair.at(0));
+        for (const auto& [number, holder] : *merges) {
+            holders_[number] = holder;
+            merged_[holder].push_back(number);
         }
         then();
     };

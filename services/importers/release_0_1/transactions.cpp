@@ -7,7 +7,9 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/http/client/forwarding.h"
+#include "common/http/client/json_response.h"
 #include "common/logging/logging.h"
+#include "common/runtime/unreadable_json.h"
 #include "services/auction/house/auction_house.h"
 #include "services/contract/limits.h"
 #include "services/importers/release_0_1/decisions.h"
@@ -26,6 +28,13 @@ constexpr std::int64_t coordinator_timeout_ms = 1'000;
 constexpr std::int64_t coordinator_wait_us = 300'000'000;
 constexpr const char* abort_reason = "it was not decided before the upgrade";
 
+bool are_records(const json& records) {
+    return records.is_array() && std::ranges::all_of(records, [](const json& record) {
+               return record.at("id").is_string() && record.at("state").is_string() &&
+                      record.at("position").is_number();
+           });
+}
+
 const json* find_record(const json& records, std::string_view id) {
     const auto found = std::find_if(records.begin(), records.end(), [id](const json& record) {
         return record.at("id").get_ref<const std::string&>() == id;
@@ -40,7 +49,7 @@ Transactions::Transactions(Parts parts) : parts_(std::move(parts)), loop_(parts_
         parts_.routes.decorate("GET", pattern,
                                std::bind_front(&Transactions::read_transactions, this));
     }
-    tasks_.add(watch());
+    tasks_.add(keep_running(&loop_, [this] { return watch(); }));
 }
 
 Transactions::~Transactions() {
@@ -101,10 +110,7 @@ Task<> Transactions::find_records() {
     ServiceRequest request = by_house("GET", records_path);
     request.timeout_ms = coordinator_timeout_ms;
     const ServiceResult result = co_await coordinators_->call(std::move(request));
-    json records = try_parse_json(result.response.body);
-    if (result.ok() && result.response.status == 200 && records.is_array()) {
-        records_ = std::move(records);
-    }
+    if (read_json(result, are_records).value_or(false)) records_ = parse_json(result.response.body);
 }
 
 // Calling this repeatedly is safe: a decision that is appended twice takes effect only once.

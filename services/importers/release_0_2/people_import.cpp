@@ -7,7 +7,9 @@
 #include "common/base/json.h"
 #include "common/base/json_writer.h"
 #include "common/http/client/forwarding.h"
+#include "common/http/client/json_response.h"
 #include "common/logging/logging.h"
+#include "common/runtime/unreadable_json.h"
 #include "services/contract/store_tasks.h"
 #include "services/importers/release_0_2/stored_links.h"
 
@@ -73,7 +75,7 @@ std::uint64_t erase_people(AccountsStore& store) {
 
 void PeopleImport::start(accounts::AccountsDisk& disk) {
     disk_ = &disk;
-    tasks_.add(try_until_complete());
+    tasks_.add(keep_running(&loop_, [this] { return try_until_complete(); }));
 }
 
 Task<> PeopleImport::try_until_complete() {
@@ -102,10 +104,9 @@ Task<> PeopleImport::answer_callers() {
 
 Task<PeopleImport::State> PeopleImport::attempt() {
     const ServiceResult result = co_await auctions_.call(by_house("GET", "/people/state"));
-    const bool has_answered = result.ok() && result.response.status == 200;
-    const auto state = has_answered ? try_parse_json(result.response.body) : nlohmann::json();
-    if (!state.is_object()) co_return State::unknown;
-    if (!state.value("awaits_older", false)) {
+    const auto awaits_older = read_json_member(result, "awaits_older", false);
+    if (!awaits_older) co_return State::unknown;
+    if (!*awaits_older) {
         const auto lookup = run_on(*disk_, has_people);
         const auto remains = co_await lookup;
         if (!remains.ok()) co_return State::unknown;

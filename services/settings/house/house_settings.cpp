@@ -6,6 +6,8 @@
 
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
+#include "common/http/client/json_response.h"
+#include "common/runtime/unreadable_json.h"
 #include "services/node/auction_node.h"
 #include "services/settings/house/saved_setup.h"
 #include "services/settings/house/sealed_secrets.h"
@@ -27,12 +29,7 @@ std::string mail_copy_path(const Settings& settings) {
 }
 
 std::optional<SetupState> setup_state_in(const ServiceResult& result) {
-    if (!result.ok() || result.response.status != 200) return std::nullopt;
-    try {
-        return SetupState::from_json(parse_json(result.response.body));
-    } catch (const nlohmann::json::exception&) {
-        return std::nullopt;
-    }
+    return read_json(result, SetupState::from_json);
 }
 
 }  // namespace
@@ -46,7 +43,7 @@ HouseSettings::HouseSettings(Parts parts)
       mail_copy_(parts_.host, mail_copy_path(parts_.settings), cluster_secrets_),
       environment_(parts_.environment),
       settings_(parts_.settings) {
-    tasks_.add(watch());
+    tasks_.add(keep_running(&parts_.host.loop(), [this] { return watch(); }));
 }
 
 std::vector<std::string> HouseSettings::missing_secrets() const {
