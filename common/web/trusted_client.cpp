@@ -27,6 +27,8 @@ constexpr std::chrono::milliseconds check_interval{20};
 // Servers and routers drop idle connections, often without notice.
 constexpr std::chrono::seconds longest_idle_time{30};
 
+}  // namespace
+
 // httplib's own client tries the addresses of a name one after the other, each for the whole time
 // limit, and needs the name server for every connection. This one takes its sockets from `open`.
 template <class Client>
@@ -153,8 +155,6 @@ class SocketSwitch {
     std::mutex mutex_;
     FileDescriptor socket_;
 };
-
-}  // namespace
 
 // Connects on first use, and reconnects if the server has closed the connection. Only one thread
 // may use it at a time.

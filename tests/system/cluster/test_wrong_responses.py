@@ -39,10 +39,9 @@ class WrongResponses(RaftTest):
         self.mails = MailServer()
         self.addCleanup(self.mails.close)
         stripe = self.enterContext(fake_stripe())
-        self.cards = {**stripe, "STRIPE_URL": self.proxy(stripe["STRIPE_URL"]),
-                      "STRIPE_TEST_SALES": "1"}
-        self.settings = {**ACCOUNTS, **self.cards, "MAIL_URL": self.mails.url, "BACKUP_DIR": "off",
-                         "PUBLIC_URL": "http://localhost:8080"}
+        self.of_nodes = {**ACCOUNTS, **stripe, "STRIPE_URL": self.proxy(stripe["STRIPE_URL"]),
+                         "STRIPE_TEST_SALES": "1", "PUBLIC_URL": "http://localhost:8080"}
+        self.settings = {**self.of_nodes, "MAIL_URL": self.mails.url, "BACKUP_DIR": "off"}
 
     def proxy(self, url: str) -> str:
         if url not in self.proxies:
@@ -180,7 +179,7 @@ class WrongResponses(RaftTest):
 
     @extended
     def test_the_nodes_of_a_cluster_and_their_services_survive_and_recover(self) -> None:
-        cluster = self.unstarted_cluster(3, environment={**ACCOUNTS, **self.cards})
+        cluster = self.unstarted_cluster(3, environment=self.of_nodes)
         self.start(self.unstarted_platform(separate=True, coordinators=2, auctions=cluster.urls,
                                            environment=self.settings),
                    *(node.process for node in cluster.nodes.values()))
