@@ -18,7 +18,7 @@ std::optional<std::deque<Notice>> messages_in(const ServiceResult& result) {
     std::deque<Notice> notices;
     try {
         const auto answer = parse_json(result.response.body);
-        for (const auto& queued : answer.at("messages")) {
+        for (const auto& queued : answer.at("messages").get_ref<const nlohmann::json::array_t&>()) {
             Notice notice;
             notice.kind = queued.at("kind");
             notice.index = queued.at("index");
@@ -28,7 +28,8 @@ std::optional<std::deque<Notice>> messages_in(const ServiceResult& result) {
                 notice.undone = {entry->at("id"), entry->at("kind"), entry->at("method"),
                                  entry->at("time_us"), entry->at("by")};
             }
-            for (const AccountNumber account : queued.at("accounts")) {
+            for (const AccountNumber account :
+                 queued.at("accounts").get<std::vector<AccountNumber>>()) {
                 notice.recipient = name_of_account(account);
                 notices.push_back(notice);
             }

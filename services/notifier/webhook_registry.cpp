@@ -100,7 +100,8 @@ json setting_of(const Webhook& webhook) {
 
 std::vector<Webhook> webhooks_in(const json& settings) {
     std::vector<Webhook> webhooks;
-    for (const auto& setting : settings) {
+    // A loop over null would find no webhook, and the copy would lose all with their deliveries.
+    for (const auto& setting : settings.get_ref<const json::array_t&>()) {
         const std::string name = setting.at("name");
         const std::int64_t transport = name == mail_outbox_setting   ? mail_transport
                                        : name == push_outbox_setting ? push_transport

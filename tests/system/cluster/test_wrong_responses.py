@@ -170,7 +170,7 @@ class WrongResponses(RaftTest):
                  != short["status"], 30, "a lot ends by itself")
         self.assert_answer(self.invite(bea), 200)
         wait_for(lambda: any("Gala" in mail["Subject"] for mail in self.mails.mails_to(
-            "bea@example.org")), 60, "the invitation is mailed")
+            "bea@example.org")), 20, "the invitation is mailed")
 
     def test_separate_services_survive_and_recover(self) -> None:
         self.start(self.unstarted_platform(separate=True, coordinators=1,

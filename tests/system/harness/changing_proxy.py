@@ -68,9 +68,9 @@ class Changes:
 
     @staticmethod
     def _is_wrong(route: str, path: str, old: Any, new: Any) -> bool:
-        """Another value of the same type would be a lie that no reader can notice."""
+        """No reader can notice another value of the same type, or a list that lacks an item."""
         if new is DROP:
-            return (route, path) not in NEEDED
+            return (route, path) not in NEEDED and not path.endswith(".0")
         return not (type(old) is type(new) or (new == 7 and isinstance(old, (float, bool))))
 
 
