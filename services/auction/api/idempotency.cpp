@@ -117,7 +117,8 @@ void match_older_fingerprint(Command& command, const AuctionBook& book,
     };
     const bool is_same = matches(request.object());
     // The gateway of that release sent this body with each cancellation.
-    if (!is_same && command.action.is<CancelAuction>()) matches({{"bidder", ""}});
+    if (!is_same && std::holds_alternative<CancelAuction>(command.action))
+        matches({{"bidder", ""}});
     key = std::move(older.idempotency);
 }
 

@@ -65,7 +65,7 @@ const Sale* sale_of_written_lot(const Action& action, const Auction* auction,
     if (const auto* const create = std::get_if<CreateAuction>(&action)) {
         return book.sales().find(create->sale_id);
     }
-    const bool edits = action.is<EditAuction>() && auction != nullptr;
+    const bool edits = std::holds_alternative<EditAuction>(action) && auction != nullptr;
     return edits ? book.sales().find(auction->sale_id()) : nullptr;
 }
 
@@ -87,7 +87,8 @@ std::optional<RivalBids::Ask> ask_of(const Command& command, const Auction* live
 // True if the right to perform the action depends on what the book knows about the caller or about
 // the auction's owner.
 bool needs_current_book(const Caller& caller, const Action& action) {
-    return caller.credential || action.is<CloseAuction>() || action.is<EditAuction>();
+    return caller.credential || std::holds_alternative<CloseAuction>(action) ||
+           std::holds_alternative<EditAuction>(action);
 }
 
 // True if the action grants something that would outlast the revocation of the caller's credential.
@@ -96,8 +97,9 @@ bool grants_access(const Action& action) {
     if (const auto* const order = std::get_if<PlaceOrder>(&action)) {
         return order->keep_card.has_value();
     }
-    return action.is<AddCredential>() || action.is<CreateAccounts>() ||
-           action.is<ConsentToCharges>();
+    return std::holds_alternative<AddCredential>(action) ||
+           std::holds_alternative<CreateAccounts>(action) ||
+           std::holds_alternative<ConsentToCharges>(action);
 }
 
 // `time_us` serves admission only; the house sets the time again when it appends the command.

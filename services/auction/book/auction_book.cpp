@@ -47,7 +47,8 @@ constexpr bool ends_auction = std::is_same_v<T, CloseAuction> || std::is_same_v<
 
 // Spares bids the search for a changed ledger.
 bool may_change_ledgers(const Command& command, const Applied& applied) {
-    const bool bids = command.action.is<PlaceBid>() || command.action.is<PlaceBids>();
+    const bool bids = std::holds_alternative<PlaceBid>(command.action) ||
+                      std::holds_alternative<PlaceBids>(command.action);
     return !bids || std::any_of(applied.events.begin(), applied.events.end(),
                                 [](const BookEvent& event) { return is_over(event.status); });
 }
@@ -209,7 +210,8 @@ Applied AuctionBook::take_effect(const Command& command) {
         }
     }
     // A new sale has a new ledger, and the archive may have one of an earlier format.
-    if (command.action.is<CreateSale>() || command.action.is<RecallLedger>()) {
+    if (std::holds_alternative<CreateSale>(command.action) ||
+        std::holds_alternative<RecallLedger>(command.action)) {
         upgrade_ledgers(command);
     }
     move_reopened_debts(command, applied);
@@ -275,7 +277,7 @@ std::optional<Receipt> AuctionBook::write_journal(const Command& command, const 
     const bool created = !applied.events.empty() &&
                          applied.events.front().type == Event::Type::created &&
                          applied.events.front().auction_id == auction->id;
-    if (command.action.is<CopyLot>()) return std::nullopt;  // it adds its acts
+    if (std::holds_alternative<CopyLot>(command.action)) return std::nullopt;  // it adds its acts
     if (created) {
         // Secrets cannot be hidden without a seed, so such an auction has no journal.
         if (auction->rule_state != nullptr && auction->journal.seed.empty()) return std::nullopt;

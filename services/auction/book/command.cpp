@@ -32,10 +32,11 @@ std::optional<Ballot::Kind> voted_kind(const Action& action) {
         const bool creates = std::holds_alternative<CreateAuction>(prepare->action);
         return creates ? Ballot::Kind::create : Ballot::Kind::close;
     }
-    if (action.is<CreateAuction>()) return Ballot::Kind::create;
-    if (action.is<CloseAuction>()) return Ballot::Kind::close;
+    if (std::holds_alternative<CreateAuction>(action)) return Ballot::Kind::create;
+    if (std::holds_alternative<CloseAuction>(action)) return Ballot::Kind::close;
     const auto* const correct = std::get_if<CorrectAuction>(&action);
-    const bool edits = action.is<EditAuction>() || (correct != nullptr && correct->amendment);
+    const bool edits =
+        std::holds_alternative<EditAuction>(action) || (correct != nullptr && correct->amendment);
     return edits ? std::optional(Ballot::Kind::edit) : std::nullopt;
 }
 

@@ -574,13 +574,6 @@ struct Action : ActionVariant {
     Action& operator=(Action&& other) noexcept;
     ~Action();
     bool operator==(const Action& other) const;
-
-    // Prefer this to std::holds_alternative(), which in libstdc++ 12 can search the long list of
-    // types at run time.
-    template <class T>
-    bool is() const {
-        return std::get_if<T>(this) != nullptr;
-    }
 };
 
 // A request to change the book, with everything that its effect depends on, including the time.

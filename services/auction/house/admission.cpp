@@ -176,8 +176,9 @@ std::optional<Outcome> present_refusal(const AuctionBook& book, const Auction& a
 // Decides the command in a book that has only this auction.
 std::optional<Outcome> outcome_in_archive(const std::string& state, const AuctionBook& book,
                                           Command command) {
-    const bool is_recalled = command.action.is<OfferLot>() || command.action.is<CopyLot>() ||
-                             command.action.is<CorrectAuction>();
+    const bool is_recalled = std::holds_alternative<OfferLot>(command.action) ||
+                             std::holds_alternative<CopyLot>(command.action) ||
+                             std::holds_alternative<CorrectAuction>(command.action);
     if (is_recalled) return std::nullopt;
     Command recall;
     recall.time_us = command.time_us = book.time_us();

@@ -152,8 +152,8 @@ void AuctionHouse::submit(Command command, Done done) {
         done(SubmitError::old_node, nullptr);
         return;
     }
-    const bool needs_key =
-        live_.book().receipt_keys().empty() || command.action.is<AddReceiptKey>();
+    const bool needs_key = live_.book().receipt_keys().empty() ||
+                           std::holds_alternative<AddReceiptKey>(command.action);
     command.key_secret.clear();
     if (needs_key) command.key_secret = host_.random_bytes(limits::seed_bytes);
     const std::int64_t now_us = scheduler().now_us();
@@ -411,7 +411,7 @@ void AuctionHouse::apply_command(const LogEntry& entry, std::unique_ptr<Submissi
     if (cover_) cover_->note(outcome);
     if (!own) return;
     outcome.is_replayed = outcome.index != entry.index;
-    if (own->command.action.is<ExtendAuctions>() && !outcome.is_replayed &&
+    if (std::holds_alternative<ExtendAuctions>(own->command.action) && !outcome.is_replayed &&
         outcome.code == OutcomeCode::accepted && !outages_->is_giving_back()) {
         clock_watch_->settle_dispute("the operator has extended the auctions");
     }
@@ -522,7 +522,9 @@ SubmitError AuctionHouse::hold_on(const Command& command) const {
     const Action& action = command.action;
     if (is_quiet || !expiry_) return SubmitError::none;
     const Auction* const lot = live_.book().find(auction_of(action));
-    const bool bids = action.is<PlaceBid>() || action.is<PlaceBids>() || action.is<BuyNow>();
+    const bool bids = std::holds_alternative<PlaceBid>(action) ||
+                      std::holds_alternative<PlaceBids>(action) ||
+                      std::holds_alternative<BuyNow>(action);
     if (lot == nullptr || is_over(lot->status)) return SubmitError::none;
     if (bids && clock_watch_->disputes_end_of(*lot)) return SubmitError::clocks_disagree;
     if (waits_for_operator(live_.book()) || !lot->time_is_over(clock_.now_us())) {

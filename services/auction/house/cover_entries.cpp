@@ -29,7 +29,9 @@ CoverEntries::CoverEntries(Host& host, const AuctionBook& book, const LogClock& 
 }
 
 bool CoverEntries::is_sealed_bid(const Action& action) const {
-    if (lots_.empty() || (!action.is<PlaceBid>() && !action.is<PlaceBids>())) return false;
+    if (lots_.empty() ||
+        (!std::holds_alternative<PlaceBid>(action) && !std::holds_alternative<PlaceBids>(action)))
+        return false;
     return lots_.contains(auction_of(action));
 }
 

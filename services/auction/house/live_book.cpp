@@ -425,7 +425,7 @@ const LotIndex* LiveBook::lot_index() const {
 
 // Neither a sealed bid nor each lot that a step of the clock moves has an event.
 void LiveBook::note_changes(const Command& command, const Applied& applied) {
-    if (command.action.is<SetClockOffset>()) return lot_index_.reset();
+    if (std::holds_alternative<SetClockOffset>(command.action)) return lot_index_.reset();
     lot_index_->note_change(applied.outcome.auction_id);
     for (const BookEvent& event : applied.events) lot_index_->note_change(event.auction_id);
     for (const LeftAuction& left : applied.left) lot_index_->remove(left.id);
@@ -466,8 +466,8 @@ Outcome LiveBook::apply(const Command& command, EventBatch* events) {
         // An older state may be kept, from before the auction was recalled.
         std::erase_if(archived_, [&](const auto& kept) { return kept->auction.id == left.id; });
     }
-    const bool is_recall =
-        command.action.is<RecallAuction>() && applied.outcome.code == OutcomeCode::accepted;
+    const bool is_recall = std::holds_alternative<RecallAuction>(command.action) &&
+                           applied.outcome.code == OutcomeCode::accepted;
     const Auction* const recalled = is_recall ? book_.find(applied.outcome.auction_id) : nullptr;
     if (recalled != nullptr) {
         ++archive_changes_;

@@ -75,7 +75,7 @@ Settings read_settings(const Node::Environment& environment, World& world,
     settings.check_record = [&world](const auction::Command& command, std::string_view record) {
         ++world.statistics().checks;
         count_command(world.statistics(), command);
-        if (command.action.is<auction::GiveTimeBack>()) {
+        if (std::holds_alternative<auction::GiveTimeBack>(command.action)) {
             ++world.statistics().workload["GiveTimeBack"];
             world.shared().last_outage_us = world.queue().now_us();
         }

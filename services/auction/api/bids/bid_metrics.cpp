@@ -17,7 +17,8 @@ constexpr std::pair<OutcomeCode, const char*> counted_outcomes[] = {
 }  // namespace
 
 bool BidMetrics::counts(const Command& command) {
-    return command.action.is<PlaceBid>() || command.action.is<PlaceBids>();
+    return std::holds_alternative<PlaceBid>(command.action) ||
+           std::holds_alternative<PlaceBids>(command.action);
 }
 
 void BidMetrics::note(const Outcome* outcome) {

@@ -58,11 +58,12 @@ JSONRequest write_in(const nlohmann::json& transaction, const Headers& headers) 
 // The outcome of a command that cannot change its lot, so that nobody needs to vote on it. If the
 // lot exists, a command with an idempotency key needs the log to store its outcome.
 std::optional<Outcome> outcome_without_votes(const AuctionBook& book, const Command& command) {
-    if (command.action.is<CreateAuction>()) return std::nullopt;
+    if (std::holds_alternative<CreateAuction>(command.action)) return std::nullopt;
     const AuctionId id = auction_of(command.action);
     const Auction* const lot = book.find(id);
     if (lot == nullptr) return not_found(id);
-    if (command.idempotency || !command.action.is<CloseAuction>()) return std::nullopt;
+    if (command.idempotency || !std::holds_alternative<CloseAuction>(command.action))
+        return std::nullopt;
     if (const auto refusal = refusal_to_close(*lot)) return outcome_for(*lot, *refusal);
     if (is_over(lot->status)) return outcome_for(*lot, OutcomeCode::accepted);
     return std::nullopt;

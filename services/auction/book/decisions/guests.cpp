@@ -144,8 +144,9 @@ HeadCount AuctionBook::head_count(const Sale& with_ledger) const {
 // an account. check_seats() verifies that.
 void AuctionBook::forget_head_counts(const Action& action) {
     const auto* const account = std::get_if<SetAccount>(&action);
-    const bool concerns_all = action.is<SetItem>() || action.is<MergeAccounts>() ||
-                              action.is<RecallLedger>() ||
+    const bool concerns_all = std::holds_alternative<SetItem>(action) ||
+                              std::holds_alternative<MergeAccounts>(action) ||
+                              std::holds_alternative<RecallLedger>(action) ||
                               (account != nullptr && account->state == AccountState::deleted);
     for (const auto& [id, sale] : sales_.all()) {
         if (concerns_all || sale.ledger.is_changed_by(last_index_)) {

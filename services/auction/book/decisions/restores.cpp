@@ -59,7 +59,7 @@ bool waits_for_operator(const AuctionBook& book) {
 
 bool must_wait_for_restore(const AuctionBook& book, const Command& command) {
     const AuctionId id = auction_of(command.action);
-    if (command.action.is<ExpireAuction>()) return is_held_by_restore(book, id);
+    if (std::holds_alternative<ExpireAuction>(command.action)) return is_held_by_restore(book, id);
     const bool needs_staff = visit_requested(
         command.action, []<class T>(const T&) { return is_only_for_staff_in_wait<T>; });
     if (needs_staff && book.operator_of(command) == nullptr) return true;

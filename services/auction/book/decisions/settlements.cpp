@@ -89,8 +89,8 @@ void AuctionBook::upgrade_ledgers(const Command& command) {
 void AuctionBook::follow_ledgers(const Command& command) {
     forget_head_counts(command.action);
     const std::vector<AccountNumber> renamed = accounts_renamed_by(command.action);
-    const bool sets_numbers =
-        command.action.is<FinishRestore>() || command.action.is<SkipInvoiceNumbers>();
+    const bool sets_numbers = std::holds_alternative<FinishRestore>(command.action) ||
+                              std::holds_alternative<SkipInvoiceNumbers>(command.action);
     for (const auto& [id, sale] : sales_.all()) {
         if (sale.has_archived_ledger()) continue;
         follow_ticket_holders(*sales_.find_mutable(id), command.action, last_index_, accounts_,

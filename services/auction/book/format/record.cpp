@@ -141,7 +141,7 @@ bool parts_of(const auto&) {
 template <class T>
 std::size_t first_kind_of() {
     std::size_t position = 0;
-    while (!kinds()[position].prototype.is<T>()) ++position;
+    while (!std::holds_alternative<T>(kinds()[position].prototype)) ++position;
     return position;
 }
 
@@ -826,15 +826,15 @@ Command decode(std::string_view record) {
                "a record has a condition, which its rules do not know");
 
     read_action(in, command.action);
-    const bool is_decision =
-        command.action.is<CommitTransaction>() || command.action.is<AbortTransaction>();
-    const bool is_old_prepare =
-        command.action.is<PrepareTransaction>() && in.version < Command::rules_with_records;
+    const bool is_decision = std::holds_alternative<CommitTransaction>(command.action) ||
+                             std::holds_alternative<AbortTransaction>(command.action);
+    const bool is_old_prepare = std::holds_alternative<PrepareTransaction>(command.action) &&
+                                in.version < Command::rules_with_records;
     in.require(!(command.idempotency && is_decision) &&
                    !(command.session && (is_decision || is_old_prepare)),
                "a record has a key with a transaction that can have none");
     in.require(!command.ballot || (voted_kind(command.action) == command.ballot->kind &&
-                                   !command.action.is<PrepareTransaction>()),
+                                   !std::holds_alternative<PrepareTransaction>(command.action)),
                "a record has a ballot for another kind of action");
     in.expect_end();
     return command;

@@ -38,7 +38,7 @@ std::vector<Sale> sales_to_compare(const AuctionBook& book, const Action& action
         for (const AuctionId id : mark->auctions) {
             if (const Auction* const lot = book.find(id)) ids.insert(lot->sale_id());
         }
-    } else if (action.is<MergeAccounts>()) {
+    } else if (std::holds_alternative<MergeAccounts>(action)) {
         for (const auto& [id, sale] : book.sales().all()) ids.insert(id);
     }
     std::vector<Sale> copies;
@@ -101,7 +101,7 @@ Applied take_checked_effect(const AuctionBook& book, const Command& command,
     check_invariants(book, applied);
     for (const Sale& before : copies) {
         const Sale& sale = *book.sales().find(before.id);
-        if (command.action.is<MergeAccounts>()) {
+        if (std::holds_alternative<MergeAccounts>(command.action)) {
             check_merged_bills(before, sale, book.public_clock().at(book.time_us()));
         } else {
             check_undo_of_act(book, before, sale);

@@ -10,7 +10,7 @@ namespace gavel::auction {
 
 std::optional<Action> action_of(const Command& command, const Outcome& outcome, bool has_events) {
     const bool accepted = outcome.code == OutcomeCode::accepted;
-    if (command.action.is<PlaceBid>()) {
+    if (std::holds_alternative<PlaceBid>(command.action)) {
         return accepted ? std::optional(command.action) : std::nullopt;
     }
     if (const auto* bids = std::get_if<PlaceBids>(&command.action)) {
@@ -25,12 +25,12 @@ std::optional<Action> action_of(const Command& command, const Outcome& outcome, 
     if (!has_events) return std::nullopt;
     // A commit that reaches this point has closed the auction. A prepare or an abort can have ended
     // an auction whose time was over.
-    if (command.action.is<CommitTransaction>()) {
+    if (std::holds_alternative<CommitTransaction>(command.action)) {
         return CloseAuction{outcome.auction_id};
     }
-    const bool ended_by_itself = command.action.is<ExpireAuction>() ||
-                                 command.action.is<AbortTransaction>() ||
-                                 command.action.is<PrepareTransaction>();
+    const bool ended_by_itself = std::holds_alternative<ExpireAuction>(command.action) ||
+                                 std::holds_alternative<AbortTransaction>(command.action) ||
+                                 std::holds_alternative<PrepareTransaction>(command.action);
     if (ended_by_itself) return ExpireAuction{outcome.auction_id};
     const bool is_act = accepted && traits_of(command.action).is_act();
     return is_act ? std::optional(command.action) : std::nullopt;

@@ -73,7 +73,7 @@ void AuctionBook::move_reopened_debts(const Command& command, const Applied& app
     const auto* const recall = std::get_if<RecallLedger>(&command.action);
     const bool may_change_ledger = recall != nullptr || applied.outcome.sale_id != 0 ||
                                    is_over(applied.outcome.status) ||
-                                   command.action.is<MarkSettlement>();
+                                   std::holds_alternative<MarkSettlement>(command.action);
     if (!may_change_ledger) return;
     const BillingContext context = billing_context(command);
     for (const auto& [id, sale] : sales_.all()) {

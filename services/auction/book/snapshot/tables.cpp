@@ -139,7 +139,7 @@ void TransactionTable::read(Decoder& in, std::int64_t now_us) {
 
 void TransactionTable::read_prepared(Decoder& in, std::int64_t now_us) {
     const Command command = decode(in.text_view());
-    in.require(command.action.is<PrepareTransaction>(),
+    in.require(std::holds_alternative<PrepareTransaction>(command.action),
                "a prepared transaction has the wrong command");
     const auto& prepare = std::get<PrepareTransaction>(command.action);
     in.require(prepared_.empty() || prepare.transaction > *prepared_.rbegin(),
