@@ -184,7 +184,7 @@ TEST_CASE("a 429 has Retry-After, and each response the remaining requests") {
     Response answer;
     limiter.describe(result, answer);
     CHECK(answer.headers.find("RateLimit-Policy") == R"("default";q=10;w=5)");
-    CHECK(answer.headers.find("RateLimit") == R"("default";r=0;t=5)");
+    CHECK(answer.headers.find("RateLimit") == R"("default";a=0;w=5)");
     try {
         RateLimiter::check(*limiter.take("192.0.2.1", {}, 0));
         FAIL("the request is over the limit");

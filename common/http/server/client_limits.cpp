@@ -138,8 +138,8 @@ void RateLimiter::describe(const Result& result, Response& response) {
     response.headers.set("RateLimit-Policy",
                          result.is_of_account ? account_policy_ : address_policy_);
     header_value_.clear();
-    append_number(header_value_ += R"("default";r=)", result.remaining);
-    append_number(header_value_ += ";t=", whole_seconds(result.full_after_us));
+    append_number(header_value_ += R"("default";a=)", result.remaining);
+    append_number(header_value_ += ";w=", whole_seconds(result.full_after_us));
     response.headers.set("RateLimit", header_value_);
 }
 

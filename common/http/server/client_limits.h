@@ -70,7 +70,7 @@ class RateLimiter {
 
     // Throws HTTPError 429 with Retry-After when the request is not allowed.
     static void check(const Result& result);
-    // Adds RateLimit-Policy and RateLimit (draft-ietf-httpapi-ratelimit-headers).
+    // Adds RateLimit-Policy and RateLimit (draft-ietf-httpapi-ratelimit-headers-12).
     void describe(const Result& result, Response& response);
 
     void append_to(MetricsPage& page) const;
