@@ -1,7 +1,8 @@
 cmake_minimum_required(VERSION 4.4)
 # The compiler of conda-forge would search only its own copy of the system's headers and libraries.
+# ccache would turn a plain / into a relative path, which differs between clones.
 if(NOT CMAKE_SYSROOT AND NOT CMAKE_TOOLCHAIN_FILE)
-  string(APPEND CMAKE_CXX_FLAGS_INIT " --sysroot=/")
+  string(APPEND CMAKE_CXX_FLAGS_INIT " --sysroot=/.")
 endif()
 project(gavel VERSION 0.8.0 LANGUAGES CXX)
 

@@ -1,77 +1,70 @@
-# Precompiled headers, for the builds with clang. They form one chain of layers: the headers of other
-# libraries (precompiled.h), then those of HTTP, the book, the house and the settings. A target uses the
-# last layer among the libraries that it links. g++ cannot chain them, so it builds without them.
+# Precompiled headers. A target uses one of the sets below: the last one whose library it links. A set is
+# compiled once for each combination of options with which a target needs it.
 #
-# CMake's target_precompile_headers() has no layers. It also has absolute paths, so two clones would share
-# nothing in the compiler's cache.
-include(CMakeDependentOption)
-cmake_dependent_option(GAVEL_PRECOMPILE "Precompile common headers" ON
-  "CMAKE_CXX_COMPILER_ID STREQUAL Clang" OFF)
+# CMake's target_precompile_headers() has absolute paths, so two clones would share nothing in the
+# compiler's cache.
+option(GAVEL_PRECOMPILE "Precompile common headers" ON)
 
-# Defines a layer with these headers. It exists for each level of optimization, since clang cannot mix them.
-function(gavel_add_layer layer)
-  if(NOT GAVEL_PRECOMPILE)
-    return()
-  endif()
-  set(header precompiled/${layer}.h)
-  gavel_write_includes(${PROJECT_BINARY_DIR}/${header} ${ARGN})
-  get_directory_property(options COMPILE_OPTIONS)
+# Each set also has the headers of those before it.
+set(precompiled_sets libraries http book house)
+set(headers_of_libraries scripts/cmake/precompiled.h)
+set(headers_of_http ${headers_of_libraries} common/http/client/service_client.h
+  common/http/json_request_handler.h common/runtime/lifetime.h common/runtime/scheduler.h)
+set(headers_of_book ${headers_of_http} services/auction/book/action_traits.h
+  services/auction/book/auction_book.h)
+set(headers_of_house ${headers_of_book} services/auction/house/auction_house.h)
+set(library_of_http gavel_http_client)
+set(library_of_book gavel_auction_book)
+set(library_of_house gavel_auction_house)
+
+# spdlog defines this for its users. GCC refuses a precompiled header that was made without it.
+add_compile_options(-DFMT_SHARED)
+get_directory_property(common_options COMPILE_OPTIONS)
+
+# Defines the target `name`, which precompiles precompiled/NAME.h with these further options.
+function(gavel_precompile name headers)
+  set(header precompiled/${name}.h)
+  gavel_write_includes(${PROJECT_BINARY_DIR}/${header} ${headers})
   string(TOUPPER ${CMAKE_BUILD_TYPE} type)
   separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${type}}")
   file(RELATIVE_PATH root ${PROJECT_BINARY_DIR} ${PROJECT_SOURCE_DIR})
-  set(compile ${CMAKE_CXX_COMPILER} -std=c++${CMAKE_CXX_STANDARD} -I${root} ${flags} ${options})
-  set(all_layers)
-  foreach(each RANGE ${layer})
-    list(APPEND all_layers -include precompiled/${each}.h)
-  endforeach()
-  math(EXPR previous "${layer} - 1")
-  foreach(level O0 O1 O2)
-    set(file ${PROJECT_BINARY_DIR}/precompiled/${layer}_${level}.pch)
-    if(layer GREATER 0)
-      set(base ${PROJECT_BINARY_DIR}/precompiled/${previous}_${level}.pch)
-      set(use_base -include-pch ${base})
-      set(dependencies ${base} precompiled_${previous}_${level})
-    endif()
-    # The file contains the path of the clone, so the compiler's cache reads the .sum file instead.
-    add_custom_command(OUTPUT ${file} DEPENDS ${dependencies} DEPFILE ${file}.d
-      COMMAND ${compile} -${level} ${use_base} -fpch-instantiate-templates -Xclang -fno-pch-timestamp
-              -MD -MF ${file}.d -x c++-header ${header} -o ${file}
-      COMMAND ${compile} -w -E -dD ${all_layers} -x c++ /dev/null | sha256sum > ${file}.sum
-      COMMENT "Precompiling layer ${layer} of headers" VERBATIM)
-    add_custom_target(precompiled_${layer}_${level} DEPENDS ${file})
-  endforeach()
+  set(compile ${CMAKE_CXX_COMPILER} -std=c++${CMAKE_CXX_STANDARD} -I${root} ${flags} ${common_options} ${ARGN})
+  if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+    set(of_clang -fpch-instantiate-templates -Xclang -fno-pch-timestamp)
+  endif()
+  set(file ${PROJECT_BINARY_DIR}/${header}.gch)
+  # The file differs from build to build, so the compiler's cache reads the .sum file instead.
+  add_custom_command(OUTPUT ${file} ${file}.sum DEPFILE ${file}.d WORKING_DIRECTORY ${PROJECT_BINARY_DIR}
+    COMMAND ${compile} ${of_clang} -MD -MF ${file}.d -MT ${file} -x c++-header ${header} -o ${file}
+    COMMAND ${compile} -w -E -dD -fno-working-directory -x c++ ${header} | sha256sum > ${file}.sum
+    COMMENT "Precompiling ${header}" VERBATIM)
+  add_custom_target(${name} DEPENDS ${file})
 endfunction()
 
-gavel_add_layer(0 scripts/cmake/precompiled.h)
-gavel_add_layer(1 common/http/client/service_client.h common/http/json_request_handler.h
-  common/runtime/lifetime.h common/runtime/scheduler.h)
-gavel_add_layer(2 services/auction/book/action_traits.h services/auction/book/auction_book.h)
-gavel_add_layer(3 services/auction/house/auction_house.h)
-gavel_add_layer(4 services/settings/settings.h)
-# The first library that uses each layer.
-set(layer_of_gavel_http_client 1)
-set(layer_of_gavel_auction_book 2)
-set(layer_of_gavel_auction_house 3)
-set(layer_of_gavel_settings 4)
-
-# Call it when the target has its links. `level` is O0, O1 or O2.
-function(gavel_use_precompiled target level)
+# Call it when the target has its links. The further arguments are its options for optimization.
+function(gavel_use_precompiled target)
   if(NOT GAVEL_PRECOMPILE)
     return()
   endif()
   gavel_linked_libraries(libraries ${target})
-  set(layer 0)
-  foreach(library ${target} ${libraries})
-    if(layer_of_${library} GREATER layer)
-      set(layer ${layer_of_${library}})
+  set(chosen libraries)
+  foreach(one ${precompiled_sets})
+    if(library_of_${one} IN_LIST libraries OR "${library_of_${one}}" STREQUAL target)
+      set(chosen ${one})
     endif()
   endforeach()
-  add_dependencies(${target} precompiled_${layer}_${level})
-  # The path is relative, so that clones share the compiler's cache. Ninja starts the compiler at the top
-  # of the build folder, and Make in the target's folder.
-  set(file precompiled/${layer}_${level}.pch)
-  if(NOT CMAKE_GENERATOR MATCHES Ninja)
-    file(RELATIVE_PATH file ${CMAKE_CURRENT_BINARY_DIR} ${PROJECT_BINARY_DIR}/${file})
+  string(MAKE_C_IDENTIFIER "precompiled_${chosen}${ARGN}" name)
+  if(NOT TARGET ${name})
+    gavel_precompile(${name} "${headers_of_${chosen}}" ${ARGN})
   endif()
-  target_compile_options(${target} PRIVATE "SHELL:-include-pch ${file}")
+  add_dependencies(${target} ${name})
+  # Both compilers read HEADER.gch in place of the header. The path is relative, so that clones share the
+  # compiler's cache. Ninja starts the compiler at the top of the build folder, and Make in the target's folder.
+  set(header precompiled/${name}.h)
+  get_target_property(sources ${target} SOURCES)
+  set_property(SOURCE ${sources} APPEND PROPERTY OBJECT_DEPENDS ${PROJECT_BINARY_DIR}/${header}.gch.sum)
+  if(NOT CMAKE_GENERATOR MATCHES Ninja)
+    file(RELATIVE_PATH header ${CMAKE_CURRENT_BINARY_DIR} ${PROJECT_BINARY_DIR}/${header})
+  endif()
+  target_compile_options(${target} PRIVATE -Winvalid-pch "SHELL:-include ${header}")
 endfunction()

@@ -32,8 +32,9 @@
 #include <variant>
 #include <vector>
 
-// Nothing calls these functions. They use common templates, so that the compiler instantiates those
-// here, once, and not in every source.
+// Nothing calls these functions. They use common templates, so that clang instantiates those here,
+// once, and not in every source. GCC would instantiate them again in each source.
+#ifdef __clang__
 namespace gavel::precompiled {
 
 template <class Value>
@@ -79,3 +80,4 @@ inline void use_containers(const std::string& text) {
 }
 
 }  // namespace gavel::precompiled
+#endif

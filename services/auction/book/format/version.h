@@ -51,7 +51,7 @@ namespace gavel::auction {
 //     confirmed payments; paid bills that a closed sale issues;
 //     transactions that one entry records and carries out; added participants;
 //     the references of lots
-// 37: changes of several voters at once, by joint consensus
+// 37: joint memberships of Raft, in entries and snapshots (consensus/raft/membership.cpp)
 inline constexpr std::uint8_t format_version = 37;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
