@@ -63,6 +63,7 @@ WebResponse::Failure failure_of_handshake(long verification) {
         case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN: return Failure::unknown_authority;
         case X509_V_ERR_CERT_HAS_EXPIRED:
         case X509_V_ERR_CERT_NOT_YET_VALID: return Failure::expired;
+        case X509_V_ERR_IP_ADDRESS_MISMATCH:
         case X509_V_ERR_HOSTNAME_MISMATCH: return Failure::other_host;
         default: return Failure::untrusted;
     }
