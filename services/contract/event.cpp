@@ -321,7 +321,9 @@ bool is_for_later_versions(JSONReader& in) {
         } else if (name == "index") {
             has_index = in.whole() != 0;
         } else if (name == "auction_id") {
-            has_lot = in.raw() != "null";
+            has_lot =
+                true;  // also if it is null: a reader that skipped it would lose a lot's event
+            in.unknown(name);
         } else {
             in.unknown(name);
         }

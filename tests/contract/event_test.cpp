@@ -331,15 +331,15 @@ TEST_CASE("events of unknown types and events without a lot are skipped") {
     const std::string bid = to_json_text(bid_event());
     for (const char* later : {R"({"index":8,"n":3,"type":"voided","auction_id":7,"amount":60})",
                               R"({"amount":-5,"name":{"of":"a sale"},"index":8,"type":"paused"})",
-                              R"({"index":8,"n":3,"type":"opened","sale_id":1})",
-                              R"({"index":8,"n":3,"type":"closed","auction_id":null})"}) {
+                              R"({"index":8,"n":3,"type":"opened","sale_id":1})"}) {
         CAPTURE(later);
         const auto page = parse_feed_page(page_of(bid + "," + later + "," + bid));
         REQUIRE(page.events.size() == 2);
         for (const auto& read : page.events) check_same(read, bid_event());
     }
     for (const char* broken :
-         {R"({"type":"paused"})", R"({"index":8})", R"({"index":8,"type":"paused","name":})"}) {
+         {R"({"type":"paused"})", R"({"index":8})", R"({"index":8,"type":"paused","name":})",
+          R"({"index":8,"n":3,"type":"closed","auction_id":null})"}) {
         CHECK_THROWS_AS(parse_feed_page(page_of(broken)), std::runtime_error);
     }
 }
