@@ -184,7 +184,7 @@ class Upgrade:
         self.assertIn("saved/before-upgrade-1", run(gavel, "backup", "saved"))
         self.assertNotIn("before-upgrade", run(gavel, "backup", "saved"))
 
-        run(restored, "restore", "saved/before-upgrade-1", "--wait")
+        run(restored, "restore", "saved/before-upgrade-1")
         self.assertEqual(restored.start().auctions(), before)
         self.assertIs(restored.call("GET", "/api/sales").json["restore_waiting"], True)
         self.assertEqual(restored.call("GET", f"/api/images/{picture}").body, image_file(1))
@@ -225,7 +225,32 @@ class Upgrade:
 
 class From08(Upgrade, RaftTest):
     new_fields = {}
-    tested_format = 36  # by `new_fields`, or by a test of a new effect
+    tested_format = 37  # by `new_fields`, or by a test of a new effect
+
+    def test_two_learners_become_voters_only_when_no_node_of_the_release_is_left(self):
+        cluster = self.unstarted_cluster(3)
+        for node in cluster.nodes.values():
+            node.process.executable = self.previous
+        old, *others = cluster.start().nodes.values()
+        ledger = Ledger()
+        load = self.load(cluster, ledger)
+        for node in others:
+            upgrade(node.process)
+            wait_for(lambda: node.ask("/readyz"), 30, f"node {node.id} is ready")
+        self.lead(cluster, others[0])
+        for number in (4, 5):
+            learner = cluster.new_node(number, others[0])
+            learner.start()
+            wait_for(lambda: learner.ask("/readyz"), 30, f"node {number} has caught up")
+        # The old node would end if it met a joint membership in the log.
+        load.wait_progress(500)
+        self.assertEqual([cluster.roles()[number] for number in (4, 5)], ["learner"] * 2)
+        self.assertTrue(old.alive)
+
+        upgrade(old.process)
+        cluster.wait_voters()
+        load.wait_progress()
+        self.check_cluster(cluster, ledger, load)
 
     def test_this_class_tests_the_newest_format(self):
         self.assertEqual(format_of(EXECUTABLE), self.tested_format)
