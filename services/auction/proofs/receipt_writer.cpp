@@ -63,7 +63,7 @@ void ReceiptWriter::read_public_act(const Auction& auction) {
 void ReceiptWriter::read_sealed_act(const Auction& auction) {
     const JournalPlace before = place_;
     const JournalAct act = read_act(auction, place_);
-    if (!act.action || act.action->is<EditAuction>()) {
+    if (!act.action || std::holds_alternative<EditAuction>(*act.action)) {
         JournalPlace same = before;
         before_ = sha256_of({read_line(auction, same, before_)});  // an edit's line is stored
         return;

@@ -67,9 +67,10 @@ bool is_own_last_entry(const AuctionBook& book, const Auction& auction,
             is_undone = bid != nullptr && bid->bidder == correct.bidder && !correct.all;
             is_later = is_later || names_bidder(*act.action, correct.bidder);
         } else if (correct.kind == CorrectionKind::void_result) {
-            is_undone = other != nullptr ? other->kind == CorrectionKind::award
-                                         : act.status == AuctionStatus::bought &&
-                                               (bid != nullptr || act.action->is<BuyNow>());
+            is_undone = other != nullptr
+                            ? other->kind == CorrectionKind::award
+                            : act.status == AuctionStatus::bought &&
+                                  (bid != nullptr || std::holds_alternative<BuyNow>(*act.action));
             is_later = true;
         }
         if (!is_later) continue;

@@ -78,7 +78,7 @@ Receipt append_act(Auction& auction, const JournalAct& act, std::uint8_t rules_v
     journal.head = sha256_of({line});
     const Receipt receipt{act.index, act.time_us, journal.head};
     add_record(auction, act, rules_version);
-    const bool is_edit = act.action && act.action->is<EditAuction>();
+    const bool is_edit = act.action && std::holds_alternative<EditAuction>(*act.action);
     if (is_edit) auction.edits->lines.push_back(line);
     return receipt;
 }
