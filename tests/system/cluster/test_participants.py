@@ -11,6 +11,7 @@ import subprocess
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 from harness.gavel_process import CLUSTER_TOKEN, OPERATOR, Platform, die_with_the_test
 from harness.participant import (COMMIT, FRAUD_CHECK, Participant, add_participant,
@@ -36,6 +37,14 @@ class ParticipantTest(RaftTest):
         gavel = self.platform(environment={"ADMIN_TOKEN": ADMIN_TOKEN}, **options)
         add_participant(gavel, f"fraud={fraud.url}/gavel/", PARTICIPANT_TOKENS="fraud=hush")
         return gavel, fraud
+
+    def create_catalogue(self, gavel: Platform) -> None:
+        """Creates 200 lots in one request, as the import does."""
+        sale = gavel.call("POST", "/api/sales", {"name": "Gala", "currency": "EUR"}, ADMIN)
+        lots = [{**LAMP, "sale_id": sale.json["sale"]["id"], "lot_number": str(number)}
+                for number in range(1, 201)]
+        bulk = gavel.call("POST", "/api/auctions/bulk", {"auctions": lots}, ADMIN)
+        self.assertEqual(bulk.json.get("created"), 200)
 
     def hold_votes(self, fraud: Participant) -> threading.Event:
         """The participant votes only when the event is set."""
@@ -184,11 +193,7 @@ class Votes(ParticipantTest):
             return COMMIT
 
         fraud.decide = agree_slowly
-        sale = gavel.call("POST", "/api/sales", {"name": "Gala", "currency": "EUR"}, ADMIN)
-        lots = [{**LAMP, "sale_id": sale.json["sale"]["id"], "lot_number": str(number)}
-                for number in range(1, 201)]
-        bulk = gavel.call("POST", "/api/auctions/bulk", {"auctions": lots}, ADMIN)
-        self.assertEqual(bulk.json["created"], 200)
+        self.create_catalogue(gavel)
         self.assertEqual(self.problems(gavel), {})
 
     def test_a_coordinator_that_starts_without_it_removes_it(self) -> None:
@@ -241,8 +246,11 @@ class Votes(ParticipantTest):
         self.assertIn("certificate", cause)
         wait_for(lambda: f"fraud did not vote, because {cause}"
                  in gavel.processes["coordinator_1"].log(), 10, "the log has the cause")
-        add_participant(gavel, "", SSL_CERT_FILE=str(pem))
-        self.assert_answer(gavel.call("POST", "/api/auctions", LAMP), 201)
+        # Loading so many authorities for each message would take longer than a vote may.
+        trusted = gavel.folder / "trusted.pem"
+        trusted.write_text(Path("/etc/ssl/certs/ca-certificates.crt").read_text() + pem.read_text())
+        add_participant(gavel, "", SSL_CERT_FILE=str(trusted))
+        self.create_catalogue(gavel)
 
 
 @extended

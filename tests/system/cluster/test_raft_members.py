@@ -206,6 +206,8 @@ class Contradictions(RaftTest):
                 ("RAFT_PEERS", "", "RAFT_PEERS"), ("RAFT_PEERS", "1", "RAFT_PEERS"),
                 ("RAFT_PEERS", cluster.peers + "," + cluster.peers, "twice"),
                 ("RAFT_PEERS", "1=ftp://x", "RAFT_PEERS"), ("JOIN", "yes", "JOIN"),
+                ("SERVICE", "", "RAFT_PEERS needs SERVICE=raft_node"),
+                ("AUCTION_LOG", "memory:", "AUCTION_LOG does not apply"),
                 ("RAFT_HEARTBEAT_MS", "5", "RAFT_HEARTBEAT_MS"),
                 ("RAFT_ELECTION_TIMEOUT_MS", "300", "RAFT_ELECTION_TIMEOUT_MS"),
                 ("RAFT_ELECTION_TIMEOUT_MS", "40-60", "RAFT_ELECTION_TIMEOUT_MS"),
