@@ -28,7 +28,8 @@ ROOT = Path(__file__).resolve().parents[1]
 BOOK = "services/auction/book/auction_book.cpp"
 SERVICES = (*servers.SERVICES, "accounts_service")
 HANGS_AFTER_S = 2 * 3_600
-LIMITS_S = {"run": 4 * 60, "test": 10 * 60, "edit": 45, "ci": 70 * 60}
+LIMITS_S = {"run": 4 * 60, "compile": 6 * 60, "test": 4 * 60, "edit": 45, "ci": 70 * 60}
+BUILDS = ("run", "compile")  # the steps that a baseline repeats
 REFERENCE = """#include <nlohmann/json.hpp>
 #include <regex>
 bool matches(const char* text) {
@@ -116,6 +117,8 @@ class Clone:
     def measure(self, step: str) -> Times:
         if step == "run":
             return timed(self.serve)
+        if step == "compile":
+            return timed(lambda: self.call("scripts/test", "--build-only"))
         if step == "edit":
             self.call("scripts/test", "--label", "book", "--build-only")
             with open(self.tree / BOOK, "a", encoding="utf-8") as source:
@@ -131,6 +134,7 @@ def report(name: str, times: Times, remark: str) -> None:
 def measure_all(steps: set[str], baseline: str | None, folder: Path) -> bool:
     """False if a step missed its limit."""
     clone = Clone("HEAD", folder / "head")
+    other = Clone(baseline, folder / "baseline") if baseline else None
     factor = slowness()
     reached = True
     for step, usual_limit_s in LIMITS_S.items():
@@ -141,21 +145,25 @@ def measure_all(steps: set[str], baseline: str | None, folder: Path) -> bool:
         is_missed = times.elapsed_s > limit_s
         report(step, times, f"limit {limit_s} s" + (", missed" if is_missed else ""))
         reached = reached and not is_missed
-        if step == "run" and baseline:
-            other = Clone(baseline, folder / "baseline").measure(step)
-            report("baseline", other, f"run needs {times.cpu_s / other.cpu_s:.2f} of this CPU time")
+        if other and step in BUILDS:
+            before = other.measure(step)
+            share = times.cpu_s / before.cpu_s
+            report("baseline", before, f"{step} needs {share:.2f} of this CPU time")
     return reached
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--only", nargs="+", choices=LIMITS_S, default=list(LIMITS_S), help=(
-        "run: scripts/run until the dashboard answers; test: scripts/test after that; edit: a "
-        "changed line of the book until its tests have run; ci: .ci/run in a second clone"))
-    parser.add_argument("--baseline", metavar="REVISION", help="also measure its scripts/run")
+        "run: scripts/run until the dashboard answers; compile: the tests' build after that; test: "
+        "scripts/test after that; edit: a changed line of the book until its tests have run; ci: "
+        ".ci/run in a second clone"))
+    parser.add_argument("--baseline", metavar="REVISION", help="also measure its run and compile")
     options = parser.parse_args()
     steps = set(options.only)
-    if "test" in steps or options.baseline:
+    if "test" in steps:
+        steps.add("compile")
+    if "compile" in steps or options.baseline:
         steps.add("run")
     with tempfile.TemporaryDirectory(prefix="gavel-build-") as folder:
         os.chmod(folder, 0o755)  # some tests run the executable as another user
