@@ -26,6 +26,10 @@ if(GAVEL_LTO)
   endif()
 endif()
 
+foreach(degree NORMAL LIGHT NONE)
+  gavel_precompile_sets(${options_${degree}})
+endforeach()
+
 # Builds with sanitizers compile in half the time without optimization. Only these libraries need it,
 # since they run in the tests' long loops.
 set(optimized_with_sanitizers gavel_base gavel_raft gavel_auction_rules gavel_auction_book)

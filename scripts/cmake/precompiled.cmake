@@ -1,5 +1,5 @@
 # Precompiled headers. A target uses one of the sets below: the last one whose library it links. A set is
-# compiled once for each combination of options with which a target needs it.
+# compiled once for each level of optimization at which a target needs it.
 #
 # CMake's target_precompile_headers() has absolute paths, so two clones would share nothing in the
 # compiler's cache.
@@ -19,12 +19,13 @@ set(library_of_house gavel_auction_house)
 
 # spdlog defines this for its users. GCC refuses a precompiled header that was made without it.
 add_compile_options(-DFMT_SHARED)
-get_directory_property(common_options COMPILE_OPTIONS)
 
-# Defines the target `name`, which precompiles precompiled/NAME.h with these further options.
+# Defines the target `name`, which precompiles precompiled/NAME.h with these further options. Call it
+# in the top folder, because CMake reads the relative paths of a depfile from the present one.
 function(gavel_precompile name headers)
   set(header precompiled/${name}.h)
   gavel_write_includes(${PROJECT_BINARY_DIR}/${header} ${headers})
+  get_directory_property(common_options COMPILE_OPTIONS)
   string(TOUPPER ${CMAKE_BUILD_TYPE} type)
   separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${type}}")
   file(RELATIVE_PATH root ${PROJECT_BINARY_DIR} ${PROJECT_SOURCE_DIR})
@@ -34,11 +35,21 @@ function(gavel_precompile name headers)
   endif()
   set(file ${PROJECT_BINARY_DIR}/${header}.gch)
   # The file differs from build to build, so the compiler's cache reads the .sum file instead.
-  add_custom_command(OUTPUT ${file} ${file}.sum DEPFILE ${file}.d WORKING_DIRECTORY ${PROJECT_BINARY_DIR}
+  add_custom_command(OUTPUT ${file} ${file}.sum DEPFILE ${file}.d
     COMMAND ${compile} ${of_clang} -MD -MF ${file}.d -MT ${file} -x c++-header ${header} -o ${file}
     COMMAND ${compile} -w -E -dD -fno-working-directory -x c++ ${header} | sha256sum > ${file}.sum
     COMMENT "Precompiling ${header}" VERBATIM)
   add_custom_target(${name} DEPENDS ${file})
+endfunction()
+
+# Defines all sets for these options for optimization.
+function(gavel_precompile_sets)
+  foreach(one ${precompiled_sets})
+    string(MAKE_C_IDENTIFIER "precompiled_${one}${ARGN}" name)
+    if(GAVEL_PRECOMPILE AND NOT TARGET ${name})
+      gavel_precompile(${name} "${headers_of_${one}}" ${ARGN})
+    endif()
+  endforeach()
 endfunction()
 
 # Call it when the target has its links. The further arguments are its options for optimization.
@@ -54,9 +65,6 @@ function(gavel_use_precompiled target)
     endif()
   endforeach()
   string(MAKE_C_IDENTIFIER "precompiled_${chosen}${ARGN}" name)
-  if(NOT TARGET ${name})
-    gavel_precompile(${name} "${headers_of_${chosen}}" ${ARGN})
-  endif()
   add_dependencies(${target} ${name})
   # Both compilers read HEADER.gch in place of the header. The path is relative, so that clones share the
   # compiler's cache. Ninja starts the compiler at the top of the build folder, and Make in the target's folder.

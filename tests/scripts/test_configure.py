@@ -70,6 +70,17 @@ class Packages(unittest.TestCase):
         self.assertLessEqual(for_tests, packages_of("test_packages", "browser_packages"))
 
 
+class PrecompiledHeaders(unittest.TestCase):
+    def test_a_second_build_compiles_nothing(self):
+        build = self.enterContext(tempfile.TemporaryDirectory())
+        subprocess.run(["cmake", "-S", ROOT, "-B", build, "-DGAVEL_TESTS=OFF"], check=True,
+                       capture_output=True)
+        first, second = (subprocess.check_output(["cmake", "--build", build, "--target",
+                                                  "gavel_zones"], text=True) for _ in range(2))
+        self.assertIn("Precompiling", first)
+        self.assertNotRegex(second, "Precompiling|Building")
+
+
 class Jobs(unittest.TestCase):
     def jobs(self, megabytes=None, **limits):
         """The number of jobs with 16 processors. The limits are those of a container."""
