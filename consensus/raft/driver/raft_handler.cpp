@@ -323,6 +323,15 @@ void RaftHandler::add_or_move(const JoinRequest& request, const Responder& respo
         confirm_member(request, respond);
         return;
     }
+    // The caller has answered at this URL, so a learner with another disk is no longer there.
+    for (const Member& other : node_.driver()->core().membership().members()) {
+        const bool is_gone = !other.is_voter && &other != member &&
+                             MemberAddress::parse(other.address).url == request.url;
+        if (!is_gone) continue;
+        const MembershipChange removal{MembershipChange::Kind::remove, other.id, {}};
+        return change_members([removal] { return removal; }, respond,
+                              [this, request, respond] { add_or_move(request, respond); });
+    }
     const auto change =
         member != nullptr
             ? MembershipChange{MembershipChange::Kind::set_address, member->id, address}
@@ -415,9 +424,10 @@ void RaftHandler::remove_now(NodeId id, const Responder& respond) {
 }
 
 // The clients of the removed node should use another one at once. If this request is lost, the node
-// finds out later (RaftNode::follow_membership).
+// finds out later (RaftNode::follow_membership). Its successor may have the same URL, and must
+// stay.
 void RaftHandler::notify_removed(const std::string& url) {
-    if (url.empty()) return;
+    if (url.empty() || std::ranges::contains(node_.members(), url, &LogMember::url)) return;
     ServiceRequest request{"POST", "/raft/removed", "", node_.caller_headers(), ""};
     node_.links().client_for_one_request(url).send(std::move(request), [](const ServiceResult&) {});
 }

@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import shutil
+
 from harness.command import run_gavel
 from harness.gavel_process import Platform
 from harness.http_client import HOST
@@ -22,9 +24,9 @@ class DyingJoiner(SystemTest):
         self.first = self.platform(environment=PATIENT)
         self.lot = self.first.create()["id"]
         self.price = 100
-        second = self.join()
+        self.second = self.join()
         self.bid(self.first)
-        second.kill()
+        self.second.kill()
         self.third = self.join()
 
     def join(self) -> Platform:
@@ -55,6 +57,25 @@ class DyingJoiner(SystemTest):
         second = self.join()
         wait_voters([self.first, second, self.third])
         self.bid(second)
+
+    def test_a_machine_that_returns_with_an_empty_folder_replaces_its_learner(self):
+        shutil.rmtree(self.second.data_dir)
+        self.second.start()
+        wait_for(lambda: self.roles() == ["voter"] * 3, 30, "exactly three machines vote")
+        self.bid(self.second)
+
+    def test_the_removal_of_a_dead_voter_does_not_stop_its_successor_at_the_same_address(self):
+        wait_voters([self.first, self.second.start(), self.third])
+        self.second.kill()
+        shutil.rmtree(self.second.data_dir)
+        self.allow_fault("not from its caller to this node", "two members have one address")
+        self.second.start()
+        ended = run_gavel("members", "--remove", "2", seconds=30,
+                          environment=self.first.environment)
+        self.assertEqual(ended.status, 0, ended)
+        wait_voters([self.first, self.second, self.third])
+        self.bid(self.second)
+        self.assertNotIn("was removed from its cluster", self.second.one.log())
 
 
 if __name__ == "__main__":
