@@ -133,7 +133,7 @@ std::string remedy_for(const Evidence& evidence) {
         case Evidence::Kind::backup:
             return std::format(
                 "{} has a backup with {} entries: restore it into an empty data folder with "
-                "`gavel restore`",
+                "`gavel restore`, from its new place if it moves away with the old folder",
                 evidence.folder, entries);
         case Evidence::Kind::note:
             return std::format(
@@ -206,8 +206,18 @@ void check_log(const Settings& settings, LogProgress own, std::vector<Evidence> 
     LinuxHost host;
     append_new_generation(host, storage, restored);
     service_logger("gavel")->warn(
-        "{}. Because of NEW_HOUSE=1, the house goes on as after a restore without the wait. {}",
+        "{}. Because of NEW_HOUSE=1, the house goes on as after a restore without the wait, which "
+        "`gavel confirm-restore` completes. {}",
         finding, invoice_numbers_warning);
+}
+
+// The node's own error about such a log would not say what is lost.
+void check_damaged_log(const Settings& settings, const std::vector<Evidence>& evidence) {
+    if (!std::ranges::contains(evidence, Evidence::Kind::note, &Evidence::kind)) return;
+    refuse_start(settings.raft.log_path + " is damaged, and files of this server were overwritten",
+                 evidence,
+                 "Entries beyond the restored ones are lost. A machine of a cluster joins again "
+                 "instead, with an empty data folder");
 }
 
 }  // namespace
@@ -226,9 +236,14 @@ void refuse_outdated_data(const Settings& settings) {
     const std::string& path = settings.raft.log_path;
     if (!database_exists(path)) return check_empty_folder(settings, evidence);
     const std::optional<LogProgress> own = end_of_log(path);
-    if (!own) return;  // the node says what is wrong with it
+    if (!own) return check_damaged_log(settings, evidence);
     if (own->index == 0 && own->log_id.empty()) return check_empty_folder(settings, evidence);
-    check_log(settings, *own, std::move(evidence));
+    try {
+        check_log(settings, *own, evidence);
+    } catch (const raft::StorageDamaged&) {
+        check_damaged_log(settings, evidence);
+        throw;
+    }
 }
 
 }  // namespace gavel

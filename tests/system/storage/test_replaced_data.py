@@ -245,6 +245,17 @@ class InPlace(ReplacedDataTest):
         self.gavel.one.environment["NEW_HOUSE"] = "1"
         self.assertEqual(self.amounts_after_start(), [5])
 
+    def test_a_start_on_a_log_that_the_copy_has_damaged_says_how_many_entries_it_had(self):
+        self.start_with_a_bid()
+        copy = copy_of(self.data, self.gavel.folder / "copy")
+        self.assert_answer(self.gavel.bid(self.lot_id, "cy", 6), 200)
+        self.overwrite_with(copy)
+        self.wait_noticed()
+        self.gavel.stop()
+        for name in ("auction.db", "auction.db-wal"):
+            (self.data / name).write_bytes(b"the mix of two states" * 1_000)
+        self.assert_does_not_start("is damaged.*has a note that the log had .* are lost")
+
     def test_the_copy_of_a_stopped_server_is_noticed_without_a_write(self):
         self.start_with_a_bid()
         self.gavel.stop()
