@@ -12,6 +12,7 @@ using auction::Command;
 using Result = std::optional<ServiceResult>;
 
 bool has_new_rules(Tier& tier, raft::NodeId id) {
+    tier.run_until([&] { return tier.node(id).house()->is_caught_up_owner(); });
     tier.make(id);
     return tier.node(id).house()->live().book().rules_version() == Command::current_rules_version;
 }

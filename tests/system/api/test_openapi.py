@@ -20,6 +20,7 @@ from harness.http_client import Answer, call
 from harness.openapi import ACCEPT, Description
 from harness.images import image_file
 from harness.invoices import FEES
+from harness.participant import Participant, add_participant
 from harness.raft_test import RaftTest
 from harness.setup import setup_session, wait_for_restart
 from harness.sse import StreamReader
@@ -941,8 +942,11 @@ class Cluster(RaftTest):
         gavel = self.platform(separate=True, coordinators=1, auctions=self.cluster(3).urls)
         api = Description(gavel)
         gavel.create()
+        absent = Participant()
+        add_participant(gavel, f"fraud={absent.url}")
+        absent.close()
         gavel.processes["history_service"].kill()
-        wait_verdict(gavel, "degraded", "service_lost: history service")
+        wait_verdict(gavel, "down", "participant_silent: fraud", "service_lost: history service")
         for path in ("/api/cluster", "/api/transactions"):
             for headers in (None, OPERATOR):
                 api.check("GET", path, gavel.call("GET", path, None, headers))
