@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { after, before, test } from 'node:test';
 import { runInNewContext } from 'node:vm';
-import ece from 'http_ece';
+import { decrypt } from 'http_ece';
 
 import { eventually } from '../harness/expect.mjs';
 import { scenarios } from '../harness/scenarios.mjs';
@@ -41,7 +41,7 @@ class Phone {
   }
 
   receive(headers, body) {
-    const text = ece.decrypt(body, {
+    const text = decrypt(body, {
       version: 'aes128gcm', privateKey: this.#key, authSecret: this.#auth,
     });
     this.messages.push({ headers, ...JSON.parse(text) });
