@@ -8,8 +8,8 @@ function(gavel_fuzz_target name)
   cmake_parse_arguments(ARG "" "" "LINKS" ${ARGN})
   set(target fuzz_${name})
   add_executable(${target} EXCLUDE_FROM_ALL ${name}.cpp)
-  # The first option does not fit the precompiled headers. For the second, see precompiled.h.
-  target_compile_options(${target} PRIVATE -fsanitize=fuzzer-no-link -Wno-deprecated-declarations)
+  # This option does not fit the precompiled headers.
+  target_compile_options(${target} PRIVATE -fsanitize=fuzzer-no-link)
   target_link_options(${target} PRIVATE -fsanitize=fuzzer)
   target_link_libraries(${target} PRIVATE ${ARG_LINKS})
   add_dependencies(fuzz_targets ${target})

@@ -175,6 +175,29 @@ TEST_CASE("an outdated transaction is sent again with a newer index, within its 
     CHECK(coordinator.waiting() == 0);
 }
 
+TEST_CASE("transactions with one key are sent one at a time, and a veto answers all of them") {
+    testing::FakeServiceClient coordinator;
+    Writing w({.gateway_id = 7, .coordinator = &coordinator});
+    const auto request = request_with({{"Idempotency-Key", "k"}});
+    std::vector<int> statuses;
+    for (int copy = 0; copy < 3; ++copy) {
+        w.writes->close(request, 7,
+                        [&](const Response& response) { statuses.push_back(response.status); });
+    }
+    REQUIRE(coordinator.waiting() == 1);
+    coordinator.answer(503, "{}");
+    REQUIRE(coordinator.waiting() == 1);
+    coordinator.answer(409, "{}", {{error_header, "vetoed"}});
+    CHECK(coordinator.waiting() == 0);
+    CHECK(statuses == std::vector{503, 409, 409});
+
+    w.writes->close(request, 7, w.record());
+    w.writes->close(request, 8, w.record());
+    REQUIRE(coordinator.waiting() == 2);
+    coordinator.answer(200, "{}");
+    coordinator.answer(200, "{}");
+}
+
 TEST_CASE(
     "the gateway adds a digest of the client's address to a key, whatever the client claims") {
     Writing w;

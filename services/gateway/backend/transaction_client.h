@@ -2,7 +2,10 @@
 
 #include <cstdint>
 #include <functional>
+#include <list>
+#include <map>
 #include <memory>
+#include <string>
 
 #include "common/http/client/service_client.h"
 #include "common/runtime/lifetime.h"
@@ -18,6 +21,9 @@ namespace gavel::gateway {
 // same lot in a transaction that was aborted. This client then sends the request again with a
 // newer index. Nobody does that for an abandoned try, because nobody reads its response.
 //
+// Requests with the same Idempotency-Key and body are sent one at a time, and a veto answers all
+// of them. Otherwise a request that its client has abandoned could be sent again after that veto.
+//
 // Loop thread only; borrows the scheduler and the coordinators' client.
 class TransactionClient : public ServiceClient {
   public:
@@ -32,10 +38,13 @@ class TransactionClient : public ServiceClient {
     struct Call;
 
     void send_after(std::uint64_t index, const std::shared_ptr<Call>& call);
+    void finish(Call& call, ServiceResult result);
 
     ServiceClient& coordinators_;
     const std::function<std::uint64_t()> known_index_;
     const std::shared_ptr<Deadlines> deadlines_;
+    // By key and body. The first call of each list is in flight.
+    std::map<std::string, std::list<std::shared_ptr<Call>>> copies_;
     Lifetime lifetime_;
 };
 

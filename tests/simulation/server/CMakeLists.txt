@@ -20,7 +20,7 @@ gavel_simulation_test(server_simulation simulate_server --seeds ${seeds})
 set_tests_properties(server_simulation PROPERTIES LABELS "simulation;server_simulation")
 
 if(NOT GAVEL_SANITIZE)
-  foreach(seed 69 106 192 265 391 700 980 2755 3920 4110)  # each has once found a bug
+  foreach(seed 69 106 192 265 391 700 876 980 2755 3920 4110)  # each has once found a bug
     gavel_simulation_test(server_seed_${seed} simulate_server --seed ${seed})
   endforeach()
   # The seeds 13 to 400, in two processes.
