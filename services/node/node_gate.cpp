@@ -88,8 +88,11 @@ void NodeGate::answer_at_leader(const JSONRequest& request, const Responder& res
         return;
     }
     // A single machine has no leader only if its disk is full or it has just started. The route's
-    // own response reports which.
-    if (node_.is_alone()) return answer_here(request, respond, route);
+    // own response reports which. A forwarded request proves that there is another machine, which
+    // joined just before the database was lost.
+    if (node_.is_alone() && (node_.leads() || !request.header(forwarded_header))) {
+        return answer_here(request, respond, route);
+    }
     if (node_.leads()) return answer_as_leader(request, respond, route);
     ServiceClient* const client = node_.client(node_.owner());
     // A request is forwarded only once, even if the other node was wrong about the leader.
