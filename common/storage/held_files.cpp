@@ -52,8 +52,10 @@ std::uint32_t& commit_counter_of(const Database& database) {
     constexpr std::size_t word_of_counter = 2;
     sqlite3_file* const file = open_file_of(database, SQLITE_FCNTL_FILE_POINTER);
     volatile void* region = nullptr;
-    if (file->pMethods->xShmMap(file, 0, region_bytes, 0, &region) != SQLITE_OK ||
-        region == nullptr) {
+    const int result = file->pMethods->xShmMap(file, 0, region_bytes, 0, &region);
+    if (result != SQLITE_OK || region == nullptr) {
+        // Without a region SQLite has no write-ahead log, and would not close what was just opened.
+        if (result == SQLITE_OK) file->pMethods->xShmUnmap(file, 0);
         throw StorageError(StorageError::Kind::other, database.path() + "-shm cannot be mapped");
     }
     return static_cast<std::uint32_t*>(const_cast<void*>(region))[word_of_counter];
