@@ -71,7 +71,7 @@ class Members(MachinesTest):
                 machine.ports["auction_service"] = free_port()
                 machine.one.environment |= {
                     "AUCTION_SERVICE_PORT": str(machine.ports["auction_service"]),
-                    "ADVERTISE_URL": url_of(machine)}
+                    "AUCTION_SERVICE_URL": url_of(machine), "ADVERTISE_URL": url_of(machine)}
             for machine in machines[1:]:
                 machine.one.environment["JOIN"] = url_of(machines[0])
             start_together(*machines)
