@@ -421,7 +421,8 @@ void RaftDriver::send_chunk(Message message) {
 void RaftDriver::save(const std::shared_ptr<PersistBatch>& batch) {
     const auto begin_us = scheduler_.now_us();
     const bool is_quick = may_save_on_loop(*batch);
-    // start() returns with a leader, so it has to wait for the disk. Nobody is served until then.
+    // A sole voter must be the leader when start() returns, so the loop saves its vote itself. That
+    // blocks no request, because the node serves none yet.
     if (is_quick && starting_) return save_finished(batch, storage_.save(*batch), begin_us);
     on_disk(
         "syncing a write", [&storage = storage_, batch] { return storage.save(*batch); },
